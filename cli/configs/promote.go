@@ -439,6 +439,11 @@ func printOrigin(env *command.Env, o *apitypes.Origin) {
 	}
 	printLine(env, "Changed there at %s; state: %s.", describeStageChange(o.Change), cmp.Or(stageTexts[o.Progress.Stage], o.Progress.Stage))
 	for _, f := range o.Progress.Files {
-		printLine(env, "%d of %d clients there have fetched it.", f.Have, f.Clients)
+		if f.Clients > 0 || !o.Progress.Incomplete {
+			printLine(env, "%d of %d clients there have fetched it.", f.Have, f.Clients)
+		}
+	}
+	if o.Progress.Incomplete {
+		printLine(env, "%s", describeUncounted(o.Progress.Unreached))
 	}
 }

@@ -458,8 +458,11 @@ func (c *changeResult) writeText(w io.Writer) error {
 		fmt.Fprintf(&b, ": %s", output.Printable(strings.Join(c.Changes, "; ")))
 	}
 	b.WriteByte('\n')
-	if c.Listeners != nil {
+	if c.Listeners != nil && (*c.Listeners > 0 || len(c.Unreached) == 0) {
 		fmt.Fprintf(&b, "%d of %s in sync (fetched; Nacre can't see whether they applied it)\n", *c.InSync, output.Plural(*c.Listeners, "subscribed client", "subscribed clients"))
+	}
+	if len(c.Unreached) > 0 {
+		fmt.Fprintln(&b, describeUncounted(c.Unreached))
 	}
 	if c.OnCanary > 0 {
 		fmt.Fprintf(&b, "%s a canary instead of this version\n", output.Plural(c.OnCanary, "client keeps", "clients keep"))

@@ -145,10 +145,12 @@ func printRequestState(env *command.Env, r *apitypes.ApprovalBody) {
 			printLine(env, "Rollout: %s", p.Reason)
 		}
 		for _, f := range p.Files {
-			printLine(env, "%s/%s: fetched by %d of %d clients", f.Group, f.DataID, f.Have, f.Clients)
+			if f.Clients > 0 || !p.Incomplete {
+				printLine(env, "%s/%s: fetched by %d of %d clients", f.Group, f.DataID, f.Have, f.Clients)
+			}
 		}
 		if p.Incomplete {
-			printLine(env, "A node did not respond, so its clients are not counted.")
+			printLine(env, "%s", describeUncounted(p.Unreached))
 		}
 	}
 	for _, comment := range r.Comments {

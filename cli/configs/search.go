@@ -114,7 +114,7 @@ func (c *SearchCmd) find(env *command.Env, server *client.Client, query url.Valu
 func (p *searchPage) incomplete(limited bool) error {
 	switch {
 	case len(p.Unreached) > 0:
-		return fmt.Errorf("the results are incomplete: node %s did not respond", cmp.Or(p.Unreached[0].Address, p.Unreached[0].Node))
+		return fmt.Errorf("the results are incomplete: node %s did not respond", apitypes.NamesOf(p.Unreached))
 	case !limited && (p.More || len(p.Configs) < p.Total):
 		return errors.New("the results are incomplete: there are too many, or they changed during the search; use a more specific search")
 	}

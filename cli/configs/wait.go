@@ -43,8 +43,12 @@ func (c *changeResult) syncError() error {
 	case c.Listeners != nil && *c.InSync < *c.Listeners:
 		return errors.New("not all subscribed clients have the change yet; it is published")
 	case len(c.Unreached) > 0:
-		node := cmp.Or(c.Unreached[0].Address, c.Unreached[0].Node)
-		return fmt.Errorf("node %s did not respond, so its clients may lack the change; it is published", node)
+		return fmt.Errorf("node %s did not respond, so its clients may lack the change; it is published", apitypes.NamesOf(c.Unreached))
 	}
 	return nil
+}
+
+// describeUncounted names the nodes whose clients a count lacks.
+func describeUncounted(nodes []apitypes.UnreachedNode) string {
+	return "The clients of " + cmp.Or(apitypes.NamesOf(nodes), "a node") + " are not counted: no response."
 }

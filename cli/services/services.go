@@ -15,6 +15,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 )
@@ -49,6 +50,8 @@ type service struct {
 	Incident    *incident `json:"incident,omitempty"`
 
 	States stateCounts `json:"states,omitempty"`
+	// Unreached has the nodes whose subscribers are not counted. The server's warning names them.
+	Unreached []apitypes.UnreachedNode `json:"unreached,omitempty"`
 }
 
 // counts returns the service's instances by state. A service that was added for its incident has only the registry's numbers.
@@ -57,6 +60,17 @@ func (s *service) counts() (instances int, states stateCounts) {
 		return s.States.total(), s.States
 	}
 	return s.Instances, stateCounts{stateFailing: s.Instances - s.Healthy, stateNoContact: s.Absent, stateOffline: s.Disabled}
+}
+
+// subscriberCount formats the number of subscribers, which is only a lower bound while a node doesn't respond.
+func (s *service) subscriberCount() string {
+	switch {
+	case len(s.Unreached) == 0:
+		return strconv.Itoa(s.Subscribers)
+	case s.Subscribers == 0:
+		return "unknown"
+	}
+	return strconv.Itoa(s.Subscribers) + "+"
 }
 
 // Run implements the command.
@@ -97,7 +111,7 @@ func (c *Cmd) Run(env *command.Env, server *client.Client) error {
 			if s.Protected {
 				states = append(states, "protection active")
 			}
-			t.Row(s.Group, s.Service, instances, s.Subscribers, strings.Join(states, "; "))
+			t.Row(s.Group, s.Service, instances, s.subscriberCount(), strings.Join(states, "; "))
 		}
 		return t.Flush()
 	})

@@ -172,6 +172,7 @@ func describeOutcome(x *apitypes.Outcome) string {
 	isCurrent := x.Undo == nil && x.Stage != "superseded"
 	add(x.Stage != "published", "%s", stage)
 	add(isCurrent && x.Incomplete, "delivery unknown")
+	add(isCurrent && len(x.Unreached) > 0, "no response from %s", apitypes.NamesOf(x.Unreached))
 	add(isCurrent && !x.Incomplete && x.Clients == 0, "no clients")
 	add(isCurrent && !x.Incomplete && x.Clients > 0, "%d of %d received", x.Received, x.Clients)
 	add(x.Lost > 0, "%d lost", x.Lost)

@@ -9,7 +9,6 @@ import (
 // still checked by withoutHiddenFields.
 func conditionFields() map[string][]string {
 	return map[string][]string{
-		"/console/config/delete":                 {"shown"},
 		"/console/config/canary/promote":         {"revision"},
 		"/console/config/canary/widen":           {"revision"},
 		"/console/draft/drop":                    {"version"},

@@ -193,7 +193,7 @@ func deleteAction() action {
 				command: words("rm app.yaml -n {ns} --yes"), asks: true, repeatFails: "without --force, a missing file is not found",
 				inputs: sampleSet{"force": {noEffect: "it ignores missing files, and answers the question"}},
 			},
-			{page: "/console/config?" + appFilePage, steps: []step{{form: "/console/config/delete"}}},
+			{page: appFileDeletion, steps: []step{{form: "/console/configs/delete"}}},
 			{
 				page:  "/console/configs?ns={ns}",
 				steps: []step{{form: "/console/configs/delete", set: map[string]string{"row": "*"}, press: "Delete"}},
@@ -312,3 +312,6 @@ func revertSetAction() action {
 		},
 	}
 }
+
+// appFileDeletion is the review that Delete on the page of app.yaml opens.
+const appFileDeletion = "/console/configs/delete?ns={ns}&row=dataId%3Dapp.yaml%26group%3DDEFAULT_GROUP%26ns%3D{ns}"

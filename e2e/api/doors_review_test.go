@@ -143,7 +143,7 @@ func requestActions() []action {
 			name: "request a deletion", given: withApproval, stored: storedRequests, meanwhile: colleaguePublishes,
 			want: []string{`"delete":true`, `file {"content":"workers: 1"`},
 			doors: []door{
-				{page: "/console/config?" + appFilePage, steps: []step{{form: "/console/config/delete"}}},
+				{page: appFileDeletion, steps: []step{{form: "/console/configs/delete"}}},
 				{command: words("rm app.yaml -n {ns} --request"), inputs: sampleSet{"force": {noEffect: "it ignores missing files"}}},
 			},
 		},

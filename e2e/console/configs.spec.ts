@@ -242,14 +242,9 @@ test("several are exported, cloned and deleted, and one deletion is undone", asy
 
   await rows(page).first().getByRole("rowheader").getByRole("link").first().click();
   const name = (await page.getByRole("heading", { level: 1 }).textContent())!;
-  await keysBound(page); // Escape needs the page's script
   await page.getByLabel("More actions").click();
-  await page.locator("details.sure summary").click();
-  await expect(page.getByRole("dialog")).toBeVisible();
-  await page.keyboard.press("Escape");
-  await expect(page.locator("details.sure summary")).toBeFocused();
-  await page.keyboard.press("Enter");
-  await page.locator("details.sure[open]").getByRole("button", { name: "Delete" }).click();
+  await page.getByRole("link", { name: "Delete", exact: true }).click();
+  await page.getByRole("button", { name: /^Delete/ }).click();
   await expect(page.locator("#toasts")).toContainText(`Deleted ${name}`);
   await page.getByRole("button", { name: "Restore" }).or(page.getByRole("button", { name: "Undo" })).first().click();
   await expect(page.locator("#toasts")).toContainText(`Restored ${name}`);

@@ -131,8 +131,8 @@ test("without script: login, list, search, view, edit, publish, history, restore
     expect(await server.content("plain.yaml")).toBe("a: 1\nb: 2\n");
     await page.goto(configPath("plain.yaml"));
     await page.getByLabel("More actions").click();
-    await page.locator("details.sure summary").click();
-    await page.locator("details.sure[open]").getByRole("button", { name: "Delete" }).click();
+    await page.getByRole("link", { name: "Delete", exact: true }).click();
+    await page.getByRole("button", { name: /^Delete/ }).click();
     await expect(page.locator("#toasts")).toContainText("Deleted plain.yaml");
     expect(await server.content("plain.yaml")).toBeUndefined();
     await page.locator("#toasts button").first().click();
@@ -239,7 +239,9 @@ test("by keyboard alone: twelve tasks, each answered at once", async ({ browser,
     await press("Enter");
     await tabTo(/^Delete$/);
     await press("Enter");
-    await press("Tab", "Enter"); // from Cancel to Delete
+    await expect(page.getByRole("heading", { level: 1 })).toHaveText("Delete this configuration?");
+    await tabTo(/^Delete/);
+    await press("Enter");
     await expect(page.locator("#toasts")).toContainText("Deleted keyboard.yaml");
     await page.locator("#toasts button").first().focus();
     await press("Enter");

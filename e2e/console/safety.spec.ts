@@ -174,7 +174,7 @@ test.describe("another site", () => {
     })();
     const fields = { ns: "public", group: "DEFAULT_GROUP", dataId: "forged.txt", content: "theirs", base: "1", for: "all" };
     for (const [path, csrf] of [
-      ["/console/config/publish", ""], ["/console/config/publish", token], ["/console/config/delete", ""], ["/console/config/delete", token],
+      ["/console/config/publish", ""], ["/console/config/publish", token], ["/console/configs/delete", ""],
       ["/console/configs/delete", token], ["/console/config/restore", token], ["/console/undo", token], ["/console/draft", token], ["/console/settings/namespaces", token],
       ["/console/logout", token], ["/console/account/end", token], ["/console/account/password", token], ["/console/transfer/import", token], ["/console/login", ""],
     ] as const) {

@@ -53,27 +53,16 @@ func (c Caller) seesDelivery(k config.Key) bool {
 	return c.May(auth.View, auth.OfConfig(k)) || c.May(auth.Write, auth.OfConfig(k))
 }
 
-// Affected returns all listeners of k, or none if the caller may neither view nor change k.
-func (o Clients) Affected(ctx context.Context, c Caller, k config.Key) []delivery.Listening {
+// Affected returns all listeners of k and the nodes that did not respond, or nothing if the caller may neither view nor change k.
+func (o Clients) Affected(ctx context.Context, c Caller, k config.Key) ([]delivery.Listening, []clusterquery.MissingNode) {
 	if !c.seesDelivery(k) {
-		return nil
+		return nil, nil
 	}
-	rows := o.d.Nodes.OfConfig(ctx, k)
+	rows, missing := o.d.Nodes.OfConfig(ctx, k)
 	for i := range rows {
 		c.hideMD5s(&rows[i])
 	}
-	return rows
-}
-
-// SyncCounts counts the listeners of each key. The counts are 0 for keys that the caller may neither view nor change.
-func (o Clients) SyncCounts(ctx context.Context, c Caller, keys []config.Key) []delivery.SyncCounts {
-	counts, _ := o.d.Nodes.SyncCounts(ctx, keys)
-	for i, k := range keys {
-		if !c.seesDelivery(k) {
-			counts[i] = delivery.SyncCounts{}
-		}
-	}
-	return counts
+	return rows, missing
 }
 
 // Delivery counts the listeners of k by version. It counts none if the caller may neither view nor change k.
@@ -122,7 +111,7 @@ func (o Clients) Stale(ctx context.Context, c Caller, namespace string, d time.D
 	seen := map[clusterquery.StaleListener]bool{}
 	for _, a := range o.d.Nodes.Stale(ctx, d.Milliseconds()) {
 		if a.Err != nil {
-			out.Missing = append(out.Missing, o.d.Nodes.MemberOf(a.ID).Name)
+			out.Missing = append(out.Missing, a.DisplayName())
 		}
 		out.Truncated = out.Truncated || len(a.Value) >= clusterquery.MaxStale
 		for _, l := range a.Value {
@@ -148,28 +137,31 @@ func (o Clients) Stale(ctx context.Context, c Caller, namespace string, d time.D
 	return out
 }
 
-// Renotify notifies the listeners of k that are out of date, or only the one with this ID, and returns their number.
-// It needs the permission to change k.
-func (o Clients) Renotify(ctx context.Context, c Caller, k config.Key, id string) (int, error) {
+// Renotify notifies the listeners of k that are out of date, or only the one with this ID, and returns their number
+// and the nodes that did not respond. It needs the permission to change k.
+func (o Clients) Renotify(ctx context.Context, c Caller, k config.Key, id string) (int, []clusterquery.MissingNode, error) {
 	if err := c.allow(auth.Write, auth.OfConfig(k)); err != nil {
-		return 0, err
+		return 0, nil, err
 	}
-	return o.d.Nodes.Renotify(ctx, k, id), nil
+	notified, missing := o.d.Nodes.Renotify(ctx, k, id)
+	return notified, missing, nil
 }
 
-// AtAddress returns the subscriptions of the clients at an IP address to configurations that the caller may view.
-func (o Clients) AtAddress(ctx context.Context, c Caller, ip string) (list []delivery.Listening, _ error) {
+// AtAddress returns the subscriptions of the clients at an IP address to configurations that the caller may view,
+// and the nodes that did not respond.
+func (o Clients) AtAddress(ctx context.Context, c Caller, ip string) (list []delivery.Listening, _ []clusterquery.MissingNode, _ error) {
 	if _, err := o.Browse(c); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	keep := c.configs(auth.View, "")
-	for _, l := range o.d.Nodes.SubscriptionsByIP(ctx, ip) {
+	all, missing := o.d.Nodes.SubscriptionsByIP(ctx, ip)
+	for _, l := range all {
 		if keep == nil || keep(l.Key) {
 			c.hideMD5s(&l)
 			list = append(list, l)
 		}
 	}
-	return list, nil
+	return list, missing, nil
 }
 
 // VisibleClients has the connected and polling clients that a caller may view; see clusterquery.View. ServiceList has

@@ -56,9 +56,10 @@ func TestListenersHaveNoMD5WithoutPermissionToRead(t *testing.T) {
 		c := r.as(user)
 		page, err := r.Clients.Listeners(ctx, c, k, delivery.ListenerFilter{}, 1, AllListeners)
 		r.must(err)
-		all, err := r.Clients.AtAddress(ctx, c, "127.0.0.1")
+		all, _, err := r.Clients.AtAddress(ctx, c, "127.0.0.1")
 		r.must(err)
-		all = append(all, r.Clients.Affected(ctx, c, k)...)
+		affected, _ := r.Clients.Affected(ctx, c, k)
+		all = append(all, affected...)
 		for _, row := range page.Rows {
 			client, _, _ := r.Clients.Visible(c).Client(ctx, "", row.Client.ID)
 			all = append(append(all, row.Listening), client.Keys...)
@@ -120,8 +121,8 @@ func TestClientsAndNodesRefuseCallersWithoutPermission(t *testing.T) {
 		call      func(Caller) error
 	}{
 		"Listeners":   {"w", func(c Caller) error { return errOf(r.Clients.Listeners(ctx, c, k, delivery.ListenerFilter{}, 1, 1)) }},
-		"AtAddress":   {"w", func(c Caller) error { return errOf(r.Clients.AtAddress(ctx, c, "127.0.0.1")) }},
-		"Renotify":    {"v", func(c Caller) error { return errOf(r.Clients.Renotify(ctx, c, k, "")) }},
+		"AtAddress":   {"w", func(c Caller) error { _, _, err := r.Clients.AtAddress(ctx, c, "127.0.0.1"); return err }},
+		"Renotify":    {"v", func(c Caller) error { _, _, err := r.Clients.Renotify(ctx, c, k, ""); return err }},
 		"Caches":      {"vw", func(c Caller) error { return errOf(r.Clients.Caches(ctx, c, "127.0.0.1", k)) }},
 		"Subscribe":   {"w", func(c Caller) error { return errOf(r.Feed.Subscribe(c)) }},
 		"Inspect":     {"w", func(c Caller) error { return errOf(r.Nodes.Inspect(c)) }},

@@ -13,6 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/rollout"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
 )
 
 // Disturbance is a side effect of a change: on another change that is in progress, such as a canary or an approval request, or on running
@@ -42,6 +43,8 @@ type Disturbance struct {
 	// OfClients, it counts hosts. Addresses lists the first few of their addresses.
 	Clients   int
 	Addresses []string
+	// Missing are the nodes that did not respond. Their clients may be affected too, but are neither counted nor listed.
+	Missing []clusterquery.MissingNode
 }
 
 // DisturbedKind is a kind of change in progress.
@@ -137,10 +140,12 @@ func (d Disturbance) whoFailed() string {
 }
 
 func (d Disturbance) whoKeeps() string {
-	switch d.Clients {
-	case 0:
+	switch {
+	case len(d.Missing) > 0:
+		return fmt.Sprintf("its clients on %s keep the old content", d.hosts())
+	case d.Clients == 0:
 		return "its clients keep the old content"
-	case 1:
+	case d.Clients == 1:
 		return fmt.Sprintf("1 client (%s) keeps the old content", d.ClientList())
 	}
 	return fmt.Sprintf("%d clients (%s) keep the old content", d.Clients, d.ClientList())
@@ -153,6 +158,18 @@ func (d Disturbance) ClientList() string {
 		list += ", ..."
 	}
 	return list
+}
+
+// hosts is like ClientList, but also names the nodes whose clients are unknown.
+func (d Disturbance) hosts() string {
+	if len(d.Missing) == 0 {
+		return d.ClientList()
+	}
+	unknown := fmt.Sprintf("any host connected to %s (no response)", clusterquery.NamesOf(d.Missing))
+	if d.Clients == 0 {
+		return unknown
+	}
+	return d.ClientList() + " and " + unknown
 }
 
 // disturbances returns what a change is about to disturb, assuming that merges succeed. It allocates nothing if there
@@ -306,13 +323,14 @@ func (o Configs) addClients(ctx context.Context, d *Disturbance) {
 		return
 	}
 	var addresses []string
-	for _, l := range o.d.Nodes.OfConfig(ctx, d.Key) {
+	listeners, missing := o.d.Nodes.OfConfig(ctx, d.Key)
+	for _, l := range listeners {
 		if l.Gray == d.Canary {
 			addresses = append(addresses, l.Client.IP)
 		}
 	}
 	slices.Sort(addresses)
-	d.Clients = len(addresses)
+	d.Clients, d.Missing = len(addresses), missing
 	d.Addresses = addresses[:min(len(addresses), listed)]
 }
 

@@ -18,9 +18,10 @@ import (
 type ConfigClients struct {
 	Key config.Key
 	delivery.SyncCounts
-	// Lost is the total of Clients.Lost. It is not counted if Incomplete is set, because a node did not respond.
-	Lost       int
-	Incomplete bool
+	// Lost is the total of Clients.Lost. It is not counted while a node is missing.
+	Lost int
+	// Missing are the nodes that did not respond. Their clients are not counted.
+	Missing []clusterquery.MissingNode
 	// LostAfterChange is the part of Lost that was served a change before disconnecting; see Loss.AfterChange.
 	LostAfterChange int
 }
@@ -109,9 +110,9 @@ func (o Clients) isRecovering(ctx context.Context, k config.Key) bool {
 	return last[0].Kind == config.NoteUndo || last[0].Kind == config.NoteRestore
 }
 
-// SyncCountsWithLost is like SyncCounts, but also counts the clients that each configuration has lost. It also returns the nodes that did
-// not respond.
-func (o Clients) SyncCountsWithLost(ctx context.Context, c Caller, keys []config.Key) ([]ConfigClients, []clusterquery.MissingNode) {
+// SyncCountsWithLost counts the listeners of each key, and the clients that it has lost. The counts are 0 for keys that the caller
+// may neither view nor change.
+func (o Clients) SyncCountsWithLost(ctx context.Context, c Caller, keys []config.Key) []ConfigClients {
 	counts, missing := o.d.Nodes.SyncCounts(ctx, keys)
 	var departures map[config.Key]int
 	if len(keys) > 0 && len(missing) == 0 {
@@ -125,18 +126,18 @@ func (o Clients) SyncCountsWithLost(ctx context.Context, c Caller, keys []config
 			continue
 		}
 		s.SyncCounts = counts[i]
-		s.Incomplete = len(missing) > 0
+		s.Missing = missing
 		it := o.d.Configs.Item(k)
 		mayHaveLost := it != nil && departures[k]+len(it.Grays) > 0
-		if mayHaveLost && !s.Incomplete {
+		if mayHaveLost && len(missing) == 0 {
 			d := o.d.Nodes.Delivery(ctx, k)
-			s.SyncCounts = d.Total()
+			s.SyncCounts, s.Missing = d.Total(), d.Missing
 			loss := o.Lost(ctx, c, k, &d)
 			s.Lost = loss.Total()
 			s.LostAfterChange = loss.AfterChange
 		}
 	}
-	return list, missing
+	return list
 }
 
 // maxLosses limits the configurations that Losses examines, because each costs a roll call on all nodes.
@@ -152,6 +153,6 @@ func (o Clients) Losses(ctx context.Context, c Caller, namespace string) []Confi
 	keys := slices.SortedFunc(maps.Keys(departures), func(a, b config.Key) int {
 		return cmp.Or(departures[b]-departures[a], cmp.Compare(a.String(), b.String()))
 	})
-	list, _ := o.SyncCountsWithLost(ctx, c, keys[:min(len(keys), maxLosses)])
+	list := o.SyncCountsWithLost(ctx, c, keys[:min(len(keys), maxLosses)])
 	return slices.DeleteFunc(list, func(s ConfigClients) bool { return s.LostAfterChange == 0 })
 }

@@ -65,10 +65,11 @@ type Outcome struct {
 	Files int
 	// Of the Clients that should have the change, Received have it, and Lost were served it and have disconnected. Clients
 	// also includes those that an earlier change has lost; see Clients.Lost. OnCanary get a canary instead.
-	// All are 0 once the change is no longer current. Incomplete means that a node did not respond.
+	// All are 0 once the change is no longer current.
 	Clients, Received, Lost, OnCanary int
-	Incomplete                        bool
-	Start                             ChangeStart
+	// Missing are the nodes that did not respond. Their clients are not counted.
+	Missing []clusterquery.MissingNode
+	Start   ChangeStart
 	// Left is Loss.Left. These clients aren't among the Clients.
 	Left int
 
@@ -382,7 +383,7 @@ func (b *outcomeBatch) createdUsedFile(ctx context.Context, f *fileTrace) (bool,
 func (b *outcomeBatch) addDelivery(ctx context.Context, x *Outcome) {
 	d := b.effects.Deliveries[x.Last.Key]
 	own := d.Versions[x.Last.GrayName]
-	x.Incomplete = len(d.Missing) > 0
+	x.Missing = d.Missing
 	x.Received = own.InSync
 	loss := Clients(b.Outcomes).Lost(ctx, b.c, x.Last.Key, d)
 	x.Lost = loss.Since[x.Last.GrayName]
@@ -449,7 +450,7 @@ func (x *Outcome) add(other *Outcome) {
 	x.Lost += other.Lost
 	x.Left = max(x.Left, other.Left) // the files may share their clients
 	x.OnCanary += other.OnCanary
-	x.Incomplete = x.Incomplete || other.Incomplete
+	x.Missing = clusterquery.JoinMissing(x.Missing, other.Missing)
 	x.Checked = max(x.Checked, other.Checked) // the files may share their instances
 	x.Unchecked = max(x.Unchecked, other.Unchecked)
 	x.Promoted = append(x.Promoted, other.Promoted...)

@@ -46,7 +46,7 @@ func (b *outcomeBatch) countClientsOnce(ctx context.Context, list []Outcome, cli
 	var asked []int
 	var versions [][]delivery.FileVersion
 	for i, c := range clients {
-		if len(c.versions) > 1 && !list[i].Incomplete {
+		if len(c.versions) > 1 && len(list[i].Missing) == 0 {
 			asked, versions = append(asked, i), append(versions, c.versions)
 		}
 	}

@@ -247,7 +247,7 @@ func (b *outcomeBatch) addCurrentHealth(x *Outcome) {
 		x.Health, x.Failure = HealthDegraded, x.Failures[0]
 		return
 	}
-	if x.Clients == 0 && !x.Incomplete {
+	if x.Clients == 0 && len(x.Missing) == 0 {
 		return
 	}
 	x.Health = HealthNotChecked
@@ -279,7 +279,7 @@ func (b *outcomeBatch) addCurrentHealth(x *Outcome) {
 			x.Health = state
 		}
 	}
-	if x.Incomplete && x.Health != HealthDegraded {
+	if len(x.Missing) > 0 && x.Health != HealthDegraded {
 		x.Health = HealthUnknown
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/domain/rollout"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
 )
 
 // Phase is how far a change has come.
@@ -35,8 +36,8 @@ type Progress struct {
 	// Reason explains the phase of a rollout that the caller may see.
 	Reason string
 	Files  []Reach
-	// Incomplete means that a node did not respond, so that its clients are not counted.
-	Incomplete bool
+	// Missing are the nodes that did not respond. Their clients are not counted.
+	Missing []clusterquery.MissingNode
 }
 
 // CanBeUndone reports whether any part of the change may still be in effect.
@@ -234,7 +235,7 @@ func (o Configs) remainsOf(ctx context.Context, c Caller, v *config.Version, w *
 // subscriber counts as having it.
 func (o Configs) addReach(ctx context.Context, p *Progress, v *config.Version, live bool) error {
 	d := o.d.Nodes.Delivery(ctx, v.Key)
-	p.Incomplete = p.Incomplete || len(d.Missing) > 0
+	p.Missing = clusterquery.JoinMissing(p.Missing, d.Missing)
 	p.Files = append(p.Files, Reach{Key: v.Key, Clients: d.Total().Listeners})
 	if !live {
 		return nil

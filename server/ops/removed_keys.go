@@ -89,18 +89,19 @@ func (o Configs) keptValues(ctx context.Context, by *authority, ch *candidate) [
 	// Deleting a file also ends its canaries, so a deletion affects the clients of all versions.
 	deletes := ch.Remove && ch.kind != kindStopCanary
 	var addresses []string
-	for _, l := range o.d.Nodes.OfConfig(ctx, ch.Key) {
+	listeners, missing := o.d.Nodes.OfConfig(ctx, ch.Key)
+	for _, l := range listeners {
 		isSkipped := startsCanary && !ch.Gray.Rule.Matches(canary.Client{IP: l.Client.IP, Tag: l.Client.Tag, Labels: l.Client.Labels})
 		if (deletes || l.Gray == receivers) && isJava(l.Client) && !isSkipped {
 			addresses = append(addresses, l.Client.IP)
 		}
 	}
-	if addresses == nil {
+	if len(addresses)+len(missing) == 0 {
 		return nil
 	}
 	slices.Sort(addresses)
 	addresses = slices.Compact(addresses)
-	d := Disturbance{Key: ch.Key, Kind: OfClients, Effect: Kept, Keys: keys, Deletes: deletes, Clients: len(addresses)}
+	d := Disturbance{Key: ch.Key, Kind: OfClients, Effect: Kept, Keys: keys, Deletes: deletes, Clients: len(addresses), Missing: missing}
 	d.Addresses = addresses[:min(len(addresses), maxRestarts)]
 	return []Disturbance{d}
 }
@@ -121,10 +122,10 @@ func (d Disturbance) whatIsKept() string {
 		values, one = "the values of the removed keys", "values"
 	}
 	if d.Deletes {
-		return fmt.Sprintf("%s: restart the Java processes on %s after the deletion, because they may keep %s %s", name, d.ClientList(), values, d.KeyList())
+		return fmt.Sprintf("%s: restart the Java processes on %s after the deletion, because they may keep %s %s", name, d.hosts(), values, d.KeyList())
 	}
 	if d.Effect == NeedsRestart {
-		return fmt.Sprintf("%s: restart the Java processes on %s to drop %s %s, or set %s", name, d.ClientList(), values, d.KeyList(), one)
+		return fmt.Sprintf("%s: restart the Java processes on %s to drop %s %s, or set %s", name, d.hosts(), values, d.KeyList(), one)
 	}
 	return fmt.Sprintf("%s: set %s, or restart the Java processes, because they may keep %s %s", name, one, values, d.KeyList())
 }

@@ -46,8 +46,8 @@ type Head struct {
 	Toolbar templ.Component
 	// Export is the first item of the menu, and downloads what the tab lists. Its text is "" for none.
 	Export Link
-	// Delete is the dialog that deletes the configuration, nil if the user can't delete it.
-	Delete *components.Confirm
+	// DeleteHref opens the review of the configuration's deletion. It is "" if the user can't delete it.
+	DeleteHref string
 }
 
 // Notice is one line about a configuration.

@@ -11,8 +11,7 @@ type Texts struct {
 	HaveRevision, OneHasRevision       string // clients that have it, all clients, revision
 	KeepCanary, Lost                   string // number of clients
 	Attributes, ReadRaw, Editing       string // Editing: user
-	DeleteTitle, DeleteText, Deleted   string // DeleteText: clients; Deleted: name
-	DeleteStays                        string
+	Deleted   string // name
 	Draft                              string // time ago
 	PublishedBy                        string // user, time ago
 
@@ -23,8 +22,7 @@ type Texts struct {
 	Created, Encrypted, EncryptedText                    string
 	NotFoundTitle, NotFoundText, Create, SeeHistory      string // NotFoundText: name, group, namespace
 	Duplicate                                            string
-	DeleteStale                                          string
-	DeleteTyped, AlreadyDeleted                          string // name
+	AlreadyDeleted                          string // name
 	SnippetInstall, SnippetCode                          string
 	SnippetPorts                                         string // HTTP port, gRPC port
 	SnippetPortWarning                                   string // gRPC port, port that SDKs expect
@@ -48,7 +46,6 @@ var english = Texts{
 	HaveRevision: "%s of %s have revision %s.", OneHasRevision: "%s of %s has revision %s.",
 	KeepCanary: "%s keep{s|} the canary.", Lost: "%s client{|s} disconnected since the change.",
 	Attributes: "Attributes", ReadRaw: "Raw", Editing: "%s is editing",
-	DeleteTitle: "Delete this configuration?", DeleteText: "%s client{|s} will be notified.", DeleteStays: "The history stays. You can restore the configuration from it.",
 	Duplicate: "Copy to…", Deleted: "Deleted %s.",
 	Draft:       "You have an unpublished draft, saved %s",
 	PublishedBy: "Published by %s %s.",
@@ -58,8 +55,7 @@ var english = Texts{
 	ParseErrors: "Applications may fail to parse this %s:",
 	Created:     "Created", Encrypted: "Encryption", EncryptedText: "Encrypted by the publisher; clients decrypt it with their KMS",
 	NotFoundTitle: "Configuration not found", NotFoundText: "%s does not exist in the group %s of the namespace %s.", Create: "Create configuration", SeeHistory: "View history",
-	DeleteTyped: "This namespace is protected. Type %s to confirm. Nothing was deleted.", AlreadyDeleted: "%s was already deleted.",
-	DeleteStale:    "This configuration changed after you opened the page. Nothing was deleted. Review the current version.",
+	AlreadyDeleted: "%s was already deleted.",
 	SnippetInstall: "Dependency", SnippetCode: "Code",
 	SnippetPorts:       "Clients need access to port %s (HTTP) and port %s (gRPC).",
 	SnippetPortWarning: "gRPC uses port %s on this server, but SDKs expect %s. Set the port as shown below, or change grpc-addr for SDKs without this option.",
@@ -79,7 +75,6 @@ var chinese = Texts{
 	HaveRevision: "%s / %s 个客户端已收到版本 %s。", OneHasRevision: "%s / %s 个客户端已收到版本 %s。",
 	KeepCanary: "%s 个继续使用灰度版本。", Lost: "变更后有 %s 个客户端断开连接。",
 	Attributes: "属性", ReadRaw: "原始内容", Editing: "%s 正在编辑",
-	DeleteTitle: "删除该配置？", DeleteText: "%s 个客户端将收到通知。", DeleteStays: "历史版本会保留，可从中恢复该配置。",
 	Duplicate: "复制到…", Deleted: "已删除 %s。",
 	Draft:       "您有一份未发布的草稿，保存于%s",
 	PublishedBy: "由 %s 发布于%s。",
@@ -89,8 +84,7 @@ var chinese = Texts{
 	ParseErrors: "应用可能无法解析该 %s：",
 	Created:     "创建时间", Encrypted: "加密", EncryptedText: "由发布方加密，客户端通过 KMS 解密",
 	NotFoundTitle: "配置不存在", NotFoundText: "%s 不存在（Group %s，命名空间 %s）。", Create: "新建配置", SeeHistory: "查看历史版本",
-	DeleteTyped: "该命名空间受保护，请输入 %s 以确认。未删除任何内容。", AlreadyDeleted: "%s 已被删除。",
-	DeleteStale:    "该配置在页面打开后已变更，未删除任何内容。请查看当前版本。",
+	AlreadyDeleted: "%s 已被删除。",
 	SnippetInstall: "依赖", SnippetCode: "代码",
 	SnippetPorts:       "客户端需要访问端口 %s（HTTP）和端口 %s（gRPC）。",
 	SnippetPortWarning: "本服务器的 gRPC 端口为 %s，而 SDK 默认使用 %s。请按下面的方式指定端口；不支持该选项的 SDK 需修改 grpc-addr。",

@@ -35,7 +35,6 @@ type Texts struct {
 	WidenAll, WidenClear                string // WidenClear: namespace
 
 	NoneSelected, DeleteTitle, DeleteTitleOne, DeleteText string // DeleteTitle: number of configurations
-	DeleteItem                                            string // Data ID, group, namespace, number of clients
 	DeleteChanged                                         string
 	DeletedMany, DeletedNone                              string // DeletedMany: number of configurations
 	Omitted                                               string // number of configurations
@@ -101,7 +100,6 @@ var english = Texts{
 
 	NoneSelected: "No configurations selected.", DeleteTitle: "Delete %s configuration{|s}?", DeleteTitleOne: "Delete this configuration?",
 	DeleteText:    "Their clients are notified. You can restore deleted configurations from their history.",
-	DeleteItem:    "%s · %s · %s · %s client{|s}",
 	DeleteChanged: "A selected configuration changed after the list was loaded.",
 	DeletedMany:   "Deleted %s configuration{|s}. You can restore them under Deleted configurations.", DeletedNone: "The selected configurations were already deleted.",
 	Omitted: "%s of the selected configurations excluded: no write permission.",
@@ -163,7 +161,6 @@ var chinese = Texts{
 
 	NoneSelected: "未选择配置。", DeleteTitle: "删除 %s 个配置？", DeleteTitleOne: "删除该配置？",
 	DeleteText:    "客户端会收到通知。已删除的配置可以从历史版本中恢复。",
-	DeleteItem:    "%s · %s · %s · %s 个客户端",
 	DeleteChanged: "所选配置在列表加载后已变更。",
 	DeletedMany:   "已删除 %s 个配置。可在“已删除的配置”中恢复。", DeletedNone: "所选配置此前已被删除。",
 	Omitted: "所选配置中有 %s 个未列出：您没有修改权限。",

@@ -59,7 +59,8 @@ type Texts struct {
 	DraftLoginEnded, LoginEnded, RequestFailed              string
 	SecretsHidden, Reveal, TypeSecret                       string
 	ProblemCount, Instances, Clients                        string // number
-	And, WillReceive, NoClients, UnknownClients             string
+	And, WillReceive, NoClients string
+	NoResponse string // the text about the receivers, nodes
 }
 
 var texts = i18n.Add(&english, &chinese)
@@ -143,7 +144,7 @@ var english = Texts{
 	SecretsHidden: "Secrets hidden", Reveal: "Reveal",
 	TypeSecret:   "Type the value here.",
 	ProblemCount: "%s problem{|s}", Instances: "%s instance{|s}", Clients: "%s client{|s}",
-	And: " and ", WillReceive: "will receive it", NoClients: "No clients", UnknownClients: "Clients unknown",
+	And: " and ", WillReceive: "will receive it", NoClients: "No clients", NoResponse: "%s (no response from %s)",
 }
 
 var chinese = Texts{
@@ -211,5 +212,5 @@ var chinese = Texts{
 	SecretsHidden: "敏感值已隐藏", Reveal: "显示",
 	TypeSecret:   "此处不能使用隐藏的敏感值，请输入实际的值。",
 	ProblemCount: "%s 个问题", Instances: "%s 个实例", Clients: "%s 个客户端",
-	And: "和 ", WillReceive: "将收到此配置", NoClients: "没有客户端", UnknownClients: "客户端未知",
+	And: "和 ", WillReceive: "将收到此配置", NoClients: "没有客户端", NoResponse: "%s（%s 无响应）",
 }

@@ -29,6 +29,8 @@ type Clients struct {
 	Attempts                                               string // number of notifications
 	None, NoneText, NoneAction                             string
 	Configs                                                string
+	ClientsUnknown, ClientsUnknownText string
+	OnMissingNodes, AndOnMissingNodes string // OnMissingNodes: nodes; AndOnMissingNodes: addresses, nodes
 	Unknown, Incomplete                                    string
 	LastSeen                                               string
 	SameAddress                                            string
@@ -74,6 +76,8 @@ var englishClients = Clients{
 	Attempts: "Notified %s time{|s}.",
 	None:     "No connected clients", NoneText: "Applications appear here when they connect, poll or send a heartbeat.", NoneAction: "Connect application",
 	Configs: "Configurations",
+	ClientsUnknown: "Clients unknown", ClientsUnknownText: "Clients may be connected to a node that did not respond.",
+	OnMissingNodes: "any host connected to %s (no response)", AndOnMissingNodes: "%s and any host connected to %s (no response)",
 	Unknown: "Unknown", Incomplete: "Incomplete",
 	LastSeen: "Last seen", SameAddress: "Other clients at this address",
 	BehindCount: "%s change{|s} not received",
@@ -116,6 +120,8 @@ var chineseClients = Clients{
 	Attempts: "已通知 %s 次。",
 	None:     "没有已连接的客户端", NoneText: "应用建立连接、轮询或发送心跳后会显示在这里。", NoneAction: "接入应用",
 	Configs: "配置",
+	ClientsUnknown: "客户端未知", ClientsUnknownText: "未响应的节点上可能有客户端连接。",
+	OnMissingNodes: "连接到 %s（无响应）的主机", AndOnMissingNodes: "%s 以及连接到 %s（无响应）的主机",
 	Unknown: "未知", Incomplete: "数据不完整",
 	LastSeen: "最近活动", SameAddress: "同一地址的其他客户端",
 	BehindCount: "%s 项变更未收到",

@@ -7,7 +7,7 @@ type Texts struct {
 	Suspect, SuspectHint                        string
 	Title                                       string
 	Received                                    string // count
-	NoClients, UncountedHint, ExpiredHint       string
+	NoClients, ExpiredHint       string
 	NoClientsHint                               string
 	OnCanary, Lost, Left                        string // number
 	NotChecked, Checking, Unknown, DegradedHint string
@@ -30,7 +30,6 @@ var texts = i18n.Add(&Texts{
 	Title:    "Outcome",
 	Received: "%s received", NoClients: "No clients",
 	NoClientsHint: "No client subscribes to this configuration now. Earlier clients may have received the change.",
-	UncountedHint: "A node did not respond, so its clients are not counted.",
 	OnCanary:      "%s on a canary", Lost: "%s client{|s} lost", Left: "%s client{|s} disconnected",
 	NotChecked: "Not checked", Checking: "Checking", Unknown: "Unknown",
 	Suspect:        "Suspect",
@@ -56,7 +55,6 @@ var texts = i18n.Add(&Texts{
 	Title:    "变更结果",
 	Received: "%s 已收到", NoClients: "没有客户端",
 	NoClientsHint: "目前没有客户端订阅此配置。之前的客户端可能已收到此变更。",
-	UncountedHint: "有节点未响应，其客户端未计入。",
 	OnCanary:      "%s 个处于灰度", Lost: "%s 个客户端丢失", Left: "%s 个客户端已断开",
 	NotChecked: "未检查", Checking: "检查中", Unknown: "未知",
 	Suspect:        "可疑",

@@ -54,6 +54,8 @@ type Matches struct {
 	More  string
 	// Open shows the rows at first.
 	Open bool
+	// Absent names the nodes whose clients are unknown, "" for none.
+	Absent string
 }
 
 // Match is a client with the canary that it receives now, "" for none.

@@ -12,6 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/outcomeview"
@@ -256,7 +257,7 @@ func TestOperationsHaveTheirAuthorAndAudience(t *testing.T) {
 func TestSilentNodeHidesNoPendingDelivery(t *testing.T) {
 	t.Parallel()
 	for received, want := range []string{"Unknown · 0/1 received", "Unknown"} {
-		x := ops.Outcome{Phase: ops.PhasePublished, Clients: 1, Received: received, Incomplete: true}
+		x := ops.Outcome{Phase: ops.PhasePublished, Clients: 1, Received: received, Missing: make([]clusterquery.MissingNode, 1)}
 		if got := outcomeview.Describe(&page.Request{Format: page.Format{Words: i18n.All[0]}}, &x).Text(); got != want {
 			t.Errorf("the outcome is %q, want %q", got, want)
 		}

@@ -92,7 +92,8 @@ func TestChangesRequireAdmin(t *testing.T) {
 	s.csrf = s.get("/console/account").csrfToken()
 	s.get("/console/config?ns=public&group=g&dataId=a").is(200)
 	fields := url.Values{"ns": {k.Namespace}, "group": {k.Group}, "dataId": {k.DataID}, "name": {"a"}, "content": {"y"}}
-	for _, path := range []string{"config/publish", "config/delete", "draft", "services/new", "transfer/import"} {
+	fields.Set("row", rowOf(k.Namespace, k.Group, k.DataID))
+	for _, path := range []string{"config/publish", "configs/delete", "draft", "services/new", "transfer/import"} {
 		s.post("/console/"+path, fields).is(403, `user "reader" may not change`)
 	}
 	s.post("/console/settings/namespaces", fields).is(403, "reader", "ROLE_ADMIN")

@@ -53,7 +53,7 @@ func TestReadersSeeConfigurationsWithoutButtons(t *testing.T) {
 		"": "port: 2", "/history": "port 1 → 2", "/clients": "No clients yet", "/snippets": "Java", "/raw": "port: 2",
 	} {
 		a := reader.get("/console/config"+path+shopKey).is(200, want)
-		for _, button := range []string{"/console/config/edit", "/console/config/delete", "/console/config/restore", "/console/config/new"} {
+		for _, button := range []string{"/console/config/edit", "/console/configs/delete", "/console/config/restore", "/console/config/new"} {
 			if strings.Contains(a.body, `"`+button) {
 				t.Errorf("%s has the button %s", path, button)
 			}
@@ -74,7 +74,8 @@ func TestReadersSeeConfigurationsWithoutButtons(t *testing.T) {
 	reader.get("/console/config/edit?ns=dev&group=shop&dataId=missing.yml").is(403, "can't view this page")
 
 	changed := fields("ns", "dev", "group", "shop", "dataId", "app.yml", "type", "yaml", "base", "2", "content", "port: 3\n", "v", "1")
-	for _, path := range []string{"/console/config/delete", "/console/config/restore", "/console/config/review", "/console/config/publish", "/console/config/canary/stop", "/console/config/canary/widen", "/console/config/clients/again"} {
+	changed.Set("row", rowOf("dev", "shop", "app.yml"))
+	for _, path := range []string{"/console/configs/delete", "/console/config/restore", "/console/config/review", "/console/config/publish", "/console/config/canary/stop", "/console/config/canary/widen", "/console/config/clients/again"} {
 		reader.post(path, changed).is(403, "may not change dev:shop:config/app.yml")
 	}
 	reader.post("/console/draft", changed, "Accept", "application/json").is(403)

@@ -34,10 +34,27 @@ func (b *browser) submit(page, action string, changes ...string) answer {
 	return b.post(action, b.get(page).form(action, changes...))
 }
 
-// deleteConfig confirms the dialog that deletes a configuration. `key` has the parameters of its page.
+// reviewDeletion follows the link Delete of a configuration's page. `key` has the parameters of that page.
+func (b *browser) reviewDeletion(key url.Values) answer {
+	b.t.Helper()
+	link := first(regexp.MustCompile(`href="(/console/configs/delete\?[^"]*)"`), b.get(pageOf("/console/config", key)).raw)
+	if link == "" {
+		b.t.Fatalf("the page of %v has no link to its deletion", key)
+	}
+	return b.get(html.UnescapeString(link)).is(200)
+}
+
+// confirmDeletion sends the form of a deletion's review with some changed fields.
+func (b *browser) confirmDeletion(review answer, changes ...string) answer {
+	b.t.Helper()
+	action := html.UnescapeString(first(regexp.MustCompile(`action="(/console/configs/delete\?seen=[^"]*)"`), review.raw))
+	return b.post(action, review.form(action, changes...))
+}
+
+// deleteConfig deletes a configuration from its page.
 func (b *browser) deleteConfig(key url.Values, changes ...string) answer {
 	b.t.Helper()
-	return b.submit(pageOf("/console/config", key), "/console/config/delete", changes...)
+	return b.confirmDeletion(b.reviewDeletion(key), changes...)
 }
 
 // editOverride saves one field of an instance's override. `instance` has the parameters of its page.

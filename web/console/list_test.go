@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 )
 
@@ -177,14 +178,25 @@ func TestDeleteCanBeUndone(t *testing.T) {
 	}
 	s.get("/console/config?"+key.Encode()).is(404, "Configuration not found", "Create configuration", "View history")
 	s.follow(s.post("/console/undo", undo)).is(200, "held", "kept")
-	dialog := s.get(pageOf("/console/config", key)).form("/console/config/delete")
+	review := s.reviewDeletion(key)
 	row := fields("row", rowOf("public", "g", "a"), "ns", "public")
 	s.post("/console/configs/delete", row).is(400, "The form is incomplete")
 	row.Set("listed", s.get("/console/configs").hiddenValue("listed"))
 	if h := s.follow(s.post("/console/configs/delete", row)); !strings.Contains(h.body, "data-undo") {
 		t.Error("one row is not undone as one page is")
 	}
-	s.follow(s.post("/console/config/delete", dialog)).is(200)
+	s.confirmDeletion(review).is(409)
+}
+
+func TestDeletionIsRefusedAfterNewCanary(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
+	s.publish("public", "g", "a", "for all", "")
+	review := s.reviewDeletion(keyOf(k))
+	beta := &config.GrayTarget{Name: canary.GrayBeta, Rule: canary.BetaRule("127.0.0.1")}
+	s.publishAs("", config.PublishRequest{Key: k, Content: []byte("for some"), Gray: beta})
+	s.confirmDeletion(s.confirmDeletion(review).is(409, "beta")).is(303)
 }
 
 func TestDeleteInProductionRequiresConfirmation(t *testing.T) {
@@ -193,8 +205,8 @@ func TestDeleteInProductionRequiresConfirmation(t *testing.T) {
 	s.namespace("p1", "Production")
 	s.publish("p1", "g", "a", "x", "")
 	key := url.Values{"ns": {"p1"}, "group": {"g"}, "dataId": {"a"}}
-	s.get("/console/config?"+key.Encode()).is(200, "Type Production to confirm")
-	s.deleteConfig(key).is(400, "Type Production", "Nothing was deleted")
+	s.reviewDeletion(key).is(200, "Type Production to confirm")
+	s.deleteConfig(key).is(400, "Type Production", "Nothing was changed")
 	row := url.Values{"row": {rowOf("p1", "g", "a")}, "ns": {"p1"}}
 	s.post("/console/configs/delete", row).is(200, "Delete this configuration?", "Type Production")
 	s.deleteConfig(key, "typed", "Production").is(303)

@@ -174,7 +174,7 @@ func TestChangeLosesOnlyClientsThatWereServedIt(t *testing.T) {
 		if err != nil || x.Clients != expected || x.Lost != lost || x.IsBroken() != (lost > 0) {
 			t.Errorf("%s: %+v, %v, want %d clients and %d lost", when, x, err, expected, lost)
 		}
-		if list, _ := s.Ops().Clients.SyncCountsWithLost(t.Context(), s.Ops().System(), []config.Key{k}); list[0].Lost != lostInAll {
+		if list := s.Ops().Clients.SyncCountsWithLost(t.Context(), s.Ops().System(), []config.Key{k}); list[0].Lost != lostInAll {
 			t.Errorf("%s, the configuration has lost %d clients, want %d", when, list[0].Lost, lostInAll)
 		}
 	}

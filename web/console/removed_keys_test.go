@@ -43,8 +43,8 @@ func TestDeletionWarnsOfKeptValues(t *testing.T) {
 	}
 	const hint = "added.yml: restart the Java processes on 127.0.0.6 after the deletion, because they may keep the values of open"
 	f.get(page.UndoURL(created.Last.NID)).is(200, hint)
-	dialog := f.get(page.ConfigURL(k, page.TabContent)).is(200, hint)
-	result := f.follow(f.post("/console/config/delete", dialog.form("/console/config/delete"))).is(200)
+	review := f.reviewDeletion(keyOf(k)).is(200, hint)
+	result := f.follow(f.confirmDeletion(review)).is(200)
 	if _, toast, _ := strings.Cut(result.body, `id="toasts"`); !strings.Contains(toast, hint) {
 		t.Errorf("no %q in %.500s", hint, toast)
 	}

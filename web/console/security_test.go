@@ -300,7 +300,7 @@ func TestFlashMessageIsBoundToSession(t *testing.T) {
 	if a := other.get("/console/configs", "Cookie", other.cookies()+"; "+said.Name+"="+said.Value); strings.Contains(a.body, `class="toast`) {
 		t.Error("another session shows it")
 	}
-	forged := base64.RawURLEncoding.EncodeToString([]byte(`{"t":"Congratulations","a":"/console/config/delete","u":[{"Name":"dataId","Value":"b"}]}`))
+	forged := base64.RawURLEncoding.EncodeToString([]byte(`{"t":"Congratulations","a":"/console/configs/delete","u":[{"Name":"dataId","Value":"b"}]}`))
 	m := hmac.New(sha256.New, nil)
 	m.Write([]byte("flash " + forged))
 	for _, value := range []string{forged, forged + ".", forged + "." + base64.RawURLEncoding.EncodeToString(m.Sum(nil)), "." + said.Value, "%", strings.Repeat("a", 4000)} {

@@ -24,8 +24,8 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 	anna.csrf = anna.get("/console/account").csrfToken()
 	anna.get("/console/configs?ns=dev").is(200, "dev.yaml")
 	anna.get("/console/config?ns=live&group=g&dataId=live.yaml").is(403)
-	change := fields("ns", "dev", "group", "g", "dataId", "dev.yaml")
-	anna.post("/console/config/delete", change).is(403)
+	change := fields("ns", "dev", "row", rowOf("dev", "g", "dev.yaml"))
+	anna.post("/console/configs/delete", change).is(403)
 	s.get("/console/settings/users").is(200, "anna Can view 1 of 3 namespaces None")
 
 	raise := s.accessForm("anna", "access-*", "", "access-dev", "rw", "access-live", "r")
@@ -39,7 +39,7 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 	if s.undo(edit); !slices.Equal(s.Users().User("anna").Roles, []string{"dev-reader"}) {
 		t.Errorf("after undoing it, anna has the roles %v", s.Users().User("anna").Roles)
 	}
-	anna.post("/console/config/delete", change).is(403)
+	anna.post("/console/configs/delete", change).is(403)
 
 	t.Run("edit without reading secrets", func(t *testing.T) {
 		for _, id := range []string{"dev", "*"} {

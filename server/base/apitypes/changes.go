@@ -125,6 +125,8 @@ type Progress struct {
 	Reason     string  `json:"reason,omitempty" doc:"why the rollout is in this stage"`
 	Files      []Reach `json:"files,omitempty"`
 	Incomplete bool    `json:"incomplete,omitempty" doc:"a node did not respond, so its clients are not counted"`
+
+	Unreached []UnreachedNode `json:"unreached,omitempty" doc:"the nodes that did not respond"`
 }
 
 // Reach counts the subscribers of one file of a change.

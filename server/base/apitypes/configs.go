@@ -1,5 +1,10 @@
 package apitypes
 
+import (
+	"cmp"
+	"strings"
+)
+
 // GivenAttributes are the attributes in a request. Missing ones keep their values, except for
 // EncryptedDataKey.
 type GivenAttributes struct {
@@ -66,6 +71,15 @@ type SyncAnswer struct {
 	Lost      int             `json:"lost,omitempty" doc:"clients that disconnected since the change; only with wait=sync"`
 	OnCanary  int             `json:"onCanary,omitempty" doc:"clients that receive a canary, not the published version; only with wait=sync"`
 	Unreached []UnreachedNode `json:"unreached,omitempty" doc:"nodes that did not respond; their clients are neither counted nor waited for; only with wait=sync"`
+}
+
+// NamesOf joins the addresses of nodes. A node without a known address has its ID.
+func NamesOf(nodes []UnreachedNode) string {
+	names := make([]string, len(nodes))
+	for i, n := range nodes {
+		names[i] = cmp.Or(n.Address, n.Node)
+	}
+	return strings.Join(names, ", ")
 }
 
 // UnreachedNode is a node that did not respond.

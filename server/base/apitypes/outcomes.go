@@ -16,6 +16,8 @@ type Outcome struct {
 	OnCanary   int  `json:"onCanary" doc:"other clients, which get a canary"`
 	Incomplete bool `json:"incomplete,omitempty" doc:"a node did not respond, so its clients are not counted"`
 
+	Unreached []UnreachedNode `json:"unreached,omitempty" doc:"the nodes that did not respond"`
+
 	Start string `json:"start,omitempty" enum:"started,notYet,unknown" doc:"whether a running process has started with the change; unknown if a client polls or has reconnected since; missing if it has no clients"`
 
 	Health   string    `json:"health" enum:",checking,healthy,notChecked,unknown,degraded,failed" doc:"degraded: a service that uses the configuration fails for another reason; empty if there is nothing to judge"`

@@ -174,7 +174,7 @@ func TestListenersMergesAllNodes(t *testing.T) {
 	if all, _ := nodes[0].Summary(t.Context()); all.GRPCClients != 4 || all.Behind != 1 {
 		t.Errorf("%+v", all)
 	}
-	if n := nodes[0].Renotify(t.Context(), aKey, ""); n != 1 {
+	if n, _ := nodes[0].Renotify(t.Context(), aKey, ""); n != 1 {
 		t.Error("told again:", n)
 	}
 	if c, ok, _ := nodes[0].Client(t.Context(), "", "d"); !ok || c.Node.Name != "node2" || len(c.Keys) != 1 {
@@ -183,7 +183,7 @@ func TestListenersMergesAllNodes(t *testing.T) {
 	if _, ok, missing := nodes[0].Client(t.Context(), "id1", "d"); ok || missing != nil {
 		t.Error("a client was found on a node that it is not connected to")
 	}
-	if got := nodes[0].SubscriptionsByIP(t.Context(), "10.1.1.1"); len(got) != 4 {
+	if got, _ := nodes[0].SubscriptionsByIP(t.Context(), "10.1.1.1"); len(got) != 4 {
 		t.Error(len(got))
 	}
 }

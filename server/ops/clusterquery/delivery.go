@@ -73,6 +73,7 @@ func (n *Nodes) Listeners(ctx context.Context, k config.Key, w delivery.Listener
 		}
 		return cmp.Or(cmp.Compare(a.Client.ID, b.Client.ID), cmp.Compare(a.Node.ID, b.Node.ID)) < 0
 	}, page, size)
+	out.Missing = withInterrupted(out.Missing, sources...)
 	return out
 }
 
@@ -110,7 +111,7 @@ func (n *Nodes) SyncCounts(ctx context.Context, keys []config.Key) ([]delivery.S
 	for from := 0; from < len(keys); from += maxRows {
 		part := keys[from:min(from+maxRows, len(keys))]
 		answers := Ask(ctx, &n.Fanout, &n.syncCounts, part)
-		missing = absent(answers)
+		missing = JoinMissing(missing, absent(answers))
 		for _, a := range answers {
 			for i := range min(len(a.Value), len(part)) {
 				out[from+i] = sumCounts(out[from+i], a.Value[i])
@@ -195,7 +196,8 @@ func clientsOf[Q any](ctx context.Context, n *Nodes, q *Question[pageRequest[Q],
 		}
 	}
 	less := func(a, b *Client) bool { return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Node.ID, b.Node.ID)) < 0 }
-	return pageOf(sources, less, page, size), total, absent(answers)
+	rows := pageOf(sources, less, page, size)
+	return rows, total, withInterrupted(absent(answers), sources...)
 }
 
 func clientRows(m Member, x *clientsResponse) []Client {
@@ -243,7 +245,10 @@ func (n *Nodes) Client(ctx context.Context, node, id string) (c ClientDetails, f
 		out := ClientDetails{Client{ClientState: a.State, Node: m}, a.Keys}
 		for at := 2; len(out.Keys) < a.Total; at++ {
 			more, err := AskOne(ctx, &n.Fanout, &n.client, m.ID, pageRequest[string]{id, at, maxRows})
-			if err != nil || len(more.Keys) == 0 {
+			if err != nil {
+				return out, true, []MissingNode{{m, fault.TextOf(err)}}
+			}
+			if len(more.Keys) == 0 {
 				break
 			}
 			out.Keys = append(out.Keys, more.Keys...)
@@ -259,10 +264,10 @@ func (n *Nodes) localClient(_ context.Context, q pageRequest[string]) (clientRes
 	return clientResponse{ok, s, keys[from:min(from+maxRows, len(keys))], len(keys)}, nil
 }
 
-// SubscriptionsByIP returns the subscriptions of all clients at an IP address, on all nodes.
-func (n *Nodes) SubscriptionsByIP(ctx context.Context, ip string) (out []delivery.Listening) {
+// SubscriptionsByIP returns the subscriptions of all clients at an IP address, and the nodes that did not respond.
+func (n *Nodes) SubscriptionsByIP(ctx context.Context, ip string) (out []delivery.Listening, missing []MissingNode) {
 	if n.SingleNode() {
-		return n.cfg.Ledger.ListeningsOfIP(ip)
+		return n.cfg.Ledger.ListeningsOfIP(ip), nil
 	}
 	answers := askListeners(ctx, n, &n.subscriptionsByIP, pageRequest[string]{ip, 1, maxRows})
 	for _, a := range answers {
@@ -271,8 +276,9 @@ func (n *Nodes) SubscriptionsByIP(ctx context.Context, ip string) (out []deliver
 			out = append(out, *x)
 			s.rows = s.rows[1:]
 		}
+		missing = withInterrupted(missing, s)
 	}
-	return out
+	return out, JoinMissing(absent(answers), missing)
 }
 
 func (n *Nodes) localSubscriptionsByIP(_ context.Context, q pageRequest[string]) ([]delivery.Listening, error) {
@@ -313,24 +319,25 @@ type renotifyRequest struct {
 }
 
 // Renotify notifies the out-of-date listeners of k again, or only the client with the given ID if it isn't
-// "". It returns how many were notified.
-func (n *Nodes) Renotify(ctx context.Context, k config.Key, id string) (notified int) {
-	for _, a := range Ask(ctx, &n.Fanout, &n.renotify, renotifyRequest{k, id}) {
+// "". It returns how many were notified, and the nodes that did not respond.
+func (n *Nodes) Renotify(ctx context.Context, k config.Key, id string) (notified int, missing []MissingNode) {
+	answers := Ask(ctx, &n.Fanout, &n.renotify, renotifyRequest{k, id})
+	for _, a := range answers {
 		notified += a.Value
 	}
-	return notified
+	return notified, absent(answers)
 }
 
-// OfConfig returns all listeners of k on all nodes that respond, sorted by client ID, with out-of-date
-// clients first.
-func (n *Nodes) OfConfig(ctx context.Context, k config.Key) []delivery.Listening {
+// OfConfig returns all listeners of k, sorted by client ID, with out-of-date clients first, and the nodes that did
+// not respond.
+func (n *Nodes) OfConfig(ctx context.Context, k config.Key) ([]delivery.Listening, []MissingNode) {
 	if n.SingleNode() {
-		return n.cfg.Ledger.ListeningsOfConfig(k)
+		return n.cfg.Ledger.ListeningsOfConfig(k), nil
 	}
 	x := n.All(ctx, k, delivery.ListenerFilter{})
 	rows := make([]delivery.Listening, len(x.Rows))
 	for i := range x.Rows {
 		rows[i] = x.Rows[i].Listening
 	}
-	return rows
+	return rows, x.Missing
 }

@@ -149,10 +149,6 @@ func askExcept[Q, A any](ctx context.Context, f *Fanout, q *Question[Q, A], in Q
 	})
 }
 
-func hasNode(list []MissingNode, id string) bool {
-	return slices.ContainsFunc(list, func(m MissingNode) bool { return m.ID == id })
-}
-
 func ask[Q, A any](ctx context.Context, f *Fanout, q *Question[Q, A], in Q, timeout func(id string) time.Duration) []Answer[A] {
 	others := f.others()
 	out := make([]Answer[A], 1+len(others))
@@ -266,22 +262,6 @@ func (f *Fanout) recordPing(id string, err error) {
 	if _, isSilent := f.silent[id]; isSilent && err != nil {
 		f.silent[id] = 0
 	}
-}
-
-// MissingNode is a node that did not respond, and the reason.
-type MissingNode struct {
-	Member
-	Why string `json:"why"`
-}
-
-// absent returns the nodes that did not respond.
-func absent[A any](answers []Answer[A]) (list []MissingNode) {
-	for i := range answers {
-		if a := &answers[i]; a.Err != nil {
-			list = append(list, MissingNode{a.Member, fault.TextOf(a.Err)})
-		}
-	}
-	return list
 }
 
 // empty is an empty request or response.

@@ -27,7 +27,7 @@ func (n *Nodes) Subscribers(ctx context.Context, k naming.Key) (list []Subscribe
 	list = pageOf(sources, func(a, b *Subscriber) bool {
 		return cmp.Or(cmp.Compare(a.Client.ID, b.Client.ID), cmp.Compare(a.Node.ID, b.Node.ID)) < 0
 	}, 1, unlimitedPage)
-	return list, absent(answers)
+	return list, withInterrupted(absent(answers), sources...)
 }
 
 func subscriberRows(m Member, list *[]naming.Subscriber) []Subscriber {

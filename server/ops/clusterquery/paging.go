@@ -2,6 +2,8 @@ package clusterquery
 
 import (
 	"context"
+
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // maxRows is the maximum number of rows in one response. Rows have a few hundred bytes each, which keeps
@@ -13,6 +15,16 @@ type source[T any] struct {
 	rows []T
 	// more reads the next page; nil if there is none.
 	more func() []T
+	// missing has the node if it has stopped responding after the first page.
+	missing []MissingNode
+}
+
+// withInterrupted adds the nodes that stopped responding while their sources were read.
+func withInterrupted[T any](missing []MissingNode, sources ...*source[T]) []MissingNode {
+	for _, s := range sources {
+		missing = JoinMissing(missing, s.missing)
+	}
+	return missing
 }
 
 func (s *source[T]) first() *T {
@@ -60,7 +72,7 @@ type pageRequest[Q any] struct {
 }
 
 // remainingRows returns a source for the rows of a node. If the first page is full, the source fetches further
-// pages of maxRows rows on demand. If the node stops responding, the source ends early.
+// pages of maxRows rows on demand. If the node stops responding, the source ends early; see withInterrupted.
 func remainingRows[Q, A, T any](ctx context.Context, f *Fanout, q *Question[pageRequest[Q], A], node string, query Q, first []T, rows func(Member, *A) []T, m Member) *source[T] {
 	s := &source[T]{rows: first}
 	if len(first) < maxRows {
@@ -71,6 +83,7 @@ func remainingRows[Q, A, T any](ctx context.Context, f *Fanout, q *Question[page
 		at++
 		a, err := AskOne(ctx, f, q, node, pageRequest[Q]{query, at, maxRows})
 		if err != nil {
+			s.missing = []MissingNode{{m, fault.TextOf(err)}}
 			return nil
 		}
 		return rows(m, &a)

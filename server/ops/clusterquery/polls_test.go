@@ -117,7 +117,8 @@ func TestPollerCountsOnceInEveryQuery(t *testing.T) {
 		},
 		"Connections": func(ctx context.Context, n *node) counts { return counts{len(n.Connections(ctx).List), 0} },
 		"SubscriptionsByIP": func(ctx context.Context, n *node) counts {
-			return counts{len(n.SubscriptionsByIP(ctx, "10.1.1.1")), 0}
+			list, _ := n.SubscriptionsByIP(ctx, "10.1.1.1")
+			return counts{len(list), 0}
 		},
 		"Summary": func(ctx context.Context, n *node) counts {
 			x, _ := n.Summary(ctx)

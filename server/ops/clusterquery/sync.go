@@ -58,7 +58,7 @@ func (n *Nodes) WaitSync(ctx context.Context, k config.Key, revision uint64, wai
 		// All nodes are counted at the same moment. A polling client could otherwise move to one that has already answered.
 		n.ComparePolls(ctx)
 		answers := askExcept(ctx, &n.Fanout, &n.synced, q, out.Missing)
-		out = Sync{Missing: withAbsent(out.Missing, answers)}
+		out = Sync{Missing: JoinMissing(out.Missing, absent(answers))}
 		isDone := true
 		for _, a := range answers {
 			out.InSync += a.Value.InSync
@@ -77,22 +77,13 @@ func (n *Nodes) WaitSync(ctx context.Context, k config.Key, revision uint64, wai
 // returns them along with those that have failed since.
 func (n *Nodes) awaitNodes(ctx context.Context, q syncRequest, limit time.Duration, missing []MissingNode) []MissingNode {
 	q.WaitMs = limit.Milliseconds()
-	return withAbsent(missing, ask(ctx, &n.Fanout, &n.synced, q, func(id string) time.Duration {
+	answers := ask(ctx, &n.Fanout, &n.synced, q, func(id string) time.Duration {
 		if hasNode(missing, id) {
 			return 0
 		}
 		return limit + n.timeoutFor(id)
-	}))
-}
-
-// withAbsent adds the nodes that did not respond to a list, which keeps the first reason for each.
-func withAbsent(list []MissingNode, answers []Answer[syncResponse]) []MissingNode {
-	for _, m := range absent(answers) {
-		if !hasNode(list, m.ID) {
-			list = append(list, m)
-		}
-	}
-	return list
+	})
+	return JoinMissing(missing, absent(answers))
 }
 
 // localSync waits for the clients of this node.

@@ -11,6 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
 )
 
 // Connection is a client in the responses of Nacos' loader API.
@@ -109,10 +110,19 @@ func (d *Deps) Subscribe(c *fiber.Ctx) (*ops.Subscription, error) {
 	return d.Ops.Feed.Subscribe(d.Caller(c))
 }
 
+// WarnOfMissing adds a HeaderWarning if nodes did not respond to a query for clients. Nacos answers such a query with success and the
+// clients of the other nodes, and its response bodies have no field for what they lack.
+func WarnOfMissing(c *fiber.Ctx, missing []clusterquery.MissingNode) {
+	if len(missing) > 0 {
+		Exchange{c}.Warn("the clients in this response are incomplete: " + clusterquery.NamesOf(missing) + " did not respond")
+	}
+}
+
 // ListenerMD5s returns the MD5 that each connected listener of k has, by IP address. If several clients share an
 // address, one that is out of date counts.
 func (d *Deps) ListenerMD5s(c *fiber.Ctx, k config.Key) (map[string]string, error) {
 	x, err := d.Ops.Clients.Listeners(c.UserContext(), d.Caller(c), k, delivery.ListenerFilter{}, 1, ops.AllListeners)
+	WarnOfMissing(c, x.Missing)
 	out := map[string]string{}
 	for _, l := range slices.Backward(x.Rows) {
 		if l.Connected {

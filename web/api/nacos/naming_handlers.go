@@ -199,7 +199,8 @@ func (h *NamingHandlers) SubscribersOf(item func(Subscriber) any) Handler {
 			return err
 		}
 		out := []any{}
-		subscribers, _ := service.Subscribers(Context(c))
+		subscribers, missing := service.Subscribers(Context(c))
+		WarnOfMissing(c, missing)
 		for i := range subscribers {
 			if s := subscriber(&subscribers[i].Client); filter.Matches(s.IP, s.Port) {
 				out = append(out, item(s))

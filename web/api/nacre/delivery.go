@@ -191,7 +191,12 @@ func (a *api) client(ctx *fiber.Ctx, in *clientIn) (*clientDetail, error) {
 	if err != nil {
 		return nil, err
 	}
-	c, ok, _ := visible.Client(nacos.Context(ctx), in.Node, in.ID)
+	c, ok, missing := visible.Client(nacos.Context(ctx), in.Node, in.ID)
+	nacos.WarnOfMissing(ctx, missing)
+	if !ok && len(missing) > 0 {
+		return nil, fault.New(fault.NotFound, "client %s not found; it may be connected to %s, which did not respond",
+			in.ID, clusterquery.NamesOf(missing))
+	}
 	if !ok {
 		return nil, fault.New(fault.NotFound, "client %s not found", in.ID)
 	}

@@ -137,7 +137,8 @@ func (a requestsAPI) addOutlook(c *fiber.Ctx, r *review.Request, out *apitypes.A
 }
 
 func progressOf(p ops.Progress) *apitypes.Progress {
-	out := &apitypes.Progress{Change: p.NID, Stage: string(p.Phase), Rollout: p.Rollout, Reason: p.Reason, Incomplete: p.Incomplete}
+	out := &apitypes.Progress{Change: p.NID, Stage: string(p.Phase), Rollout: p.Rollout, Reason: p.Reason}
+	out.Incomplete, out.Unreached = len(p.Missing) > 0, unreached(p.Missing)
 	for _, f := range p.Files {
 		out.Files = append(out.Files, apitypes.Reach{Group: f.Key.Group, DataID: f.Key.DataID, Clients: f.Clients, Have: f.Have, OnCanary: f.OnCanary})
 	}

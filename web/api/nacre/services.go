@@ -5,10 +5,12 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -76,6 +78,8 @@ type serviceRow struct {
 	ChangedMs   int64  `json:"changedMs"`
 
 	States map[string]int `json:"states,omitempty" doc:"only with lastKnown: number of instances by their instanceState"`
+
+	Unreached []apitypes.UnreachedNode `json:"unreached,omitempty" doc:"nodes that did not respond; their subscribers are not counted"`
 }
 
 type servicePage struct {
@@ -95,9 +99,10 @@ func (a servicesAPI) services(c *fiber.Ctx, in *servicesIn) (*servicePage, error
 		Remembered: in.LastKnown,
 	}, in.Page, in.Size)
 	out := &servicePage{Total: total, Page: in.Page, Pages: in.pageCount(total), Services: make([]serviceRow, len(found))}
-	list.CountSubscribers(nacos.Context(c), found)
+	missing := list.CountSubscribers(nacos.Context(c), found)
+	nacos.WarnOfMissing(c, missing)
 	for i := range found {
-		out.Services[i] = serviceRowOf(&found[i])
+		out.Services[i] = serviceRowOf(&found[i], missing)
 	}
 	if in.LastKnown && len(found) > 0 {
 		index := list.Instances(found[0].Key.Namespace, list.Health(nacos.Context(c)))
@@ -108,11 +113,11 @@ func (a servicesAPI) services(c *fiber.Ctx, in *servicesIn) (*servicePage, error
 	return out, nil
 }
 
-func serviceRowOf(s *naming.Summary) serviceRow {
+func serviceRowOf(s *naming.Summary, missing []clusterquery.MissingNode) serviceRow {
 	return serviceRow{
 		Namespace: s.Key.Namespace, Group: s.Key.Group, Service: s.Key.Name, Ephemeral: s.Ephemeral, Clusters: s.Clusters, Instances: s.Instances,
 		Healthy: s.Healthy, Disabled: s.Disabled, Overridden: s.Overridden, Subscribers: s.Subscribers, Protected: s.Protected,
-		Absent: s.Absent, Revision: s.Revision, ChangedMs: s.ChangedMs,
+		Absent: s.Absent, Revision: s.Revision, ChangedMs: s.ChangedMs, Unreached: unreached(missing),
 	}
 }
 
@@ -144,8 +149,9 @@ func (a servicesAPI) service(c *fiber.Ctx, in *serviceIn) (*serviceDetail, error
 	if !ok {
 		return nil, noService(service.Key())
 	}
-	service.CountSubscribers(nacos.Context(c), &s)
-	out := &serviceDetail{serviceRow: serviceRowOf(&s), Metadata: map[string]string{}, ClusterList: []clusterBody{}}
+	missing := service.CountSubscribers(nacos.Context(c), &s)
+	nacos.WarnOfMissing(c, missing)
+	out := &serviceDetail{serviceRow: serviceRowOf(&s, missing), Metadata: map[string]string{}, ClusterList: []clusterBody{}}
 	if d := s.Settings; d != nil {
 		out.Described, out.ProtectThreshold, out.Metadata = true, d.ProtectThreshold, service.Show(d.Metadata).Map()
 		out.Selector, out.ModifiedBy, out.ModifiedMs = d.Selector.Expression, d.User, d.ModifiedMs

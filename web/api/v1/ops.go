@@ -66,10 +66,11 @@ func (a *api) listenersOf(c *fiber.Ctx, p *nacos.Params) error {
 	}
 	tenant, all := p.Text("tenant"), strings.EqualFold(p.Text("all"), "true")
 	out := listening{CollectStatus: fiber.StatusOK, Status: map[string]string{}}
-	list, err := a.Ops.Clients.AtAddress(nacos.Context(c), a.Caller(c), ip)
+	list, silent, err := a.Ops.Clients.AtAddress(nacos.Context(c), a.Caller(c), ip)
 	if err != nil {
 		return err
 	}
+	nacos.WarnOfMissing(c, silent)
 	for _, l := range list {
 		if !l.Connected {
 			continue

@@ -223,7 +223,7 @@ func (a *servicesAPI) subscribers(c *fiber.Ctx, p *nacos.Params) error {
 	}
 	k, all, services := named.Key(), subscribersOf(c, nil, named), a.Ops.Services.Visible(a.Caller(c))
 	similar, _ := services.Catalog(naming.Filter{Namespace: k.Namespace, Group: k.Group, Name: k.Name}, 1, maxServices)
-	services.CountSubscribers(nacos.Context(c), similar)
+	nacos.WarnOfMissing(c, services.CountSubscribers(nacos.Context(c), similar))
 	for _, s := range similar {
 		if other, ok := services.Service(s.Key); ok && s.Subscribers > 0 && s.Key != k && strings.Contains(s.Key.Group, k.Group) && strings.Contains(s.Key.Name, k.Name) {
 			all = subscribersOf(c, all, other)
@@ -242,7 +242,8 @@ func (a *servicesAPI) subscribers(c *fiber.Ctx, p *nacos.Params) error {
 
 func subscribersOf(c *fiber.Ctx, list []subscriber, service ops.Service) []subscriber {
 	k := service.Key()
-	subscribers, _ := service.Subscribers(nacos.Context(c))
+	subscribers, silent := service.Subscribers(nacos.Context(c))
+	nacos.WarnOfMissing(c, silent)
 	for _, s := range subscribers {
 		ip, port, address := nacos.SubscriberOf(&s.Client)
 		list = append(list, subscriber{address, s.Client.SDK, s.Client.App, ip, port, k.Namespace, k.Grouped(), s.Clusters})

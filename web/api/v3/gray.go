@@ -92,10 +92,11 @@ func (a *api) listenersOfAddress(c *fiber.Ctx, p *nacos.Params) error {
 	}
 	ns, all := nacos.Namespace(p.Text("namespaceId")), boolParam(p, "all")
 	info := listenerInfo{QueryType: "ip", ListenersStatus: make(map[string]string)}
-	list, err := a.Ops.Clients.AtAddress(nacos.Context(c), a.Caller(c), ip)
+	list, missing, err := a.Ops.Clients.AtAddress(nacos.Context(c), a.Caller(c), ip)
 	if err != nil {
 		return err
 	}
+	nacos.WarnOfMissing(c, missing)
 	for _, l := range list {
 		if !l.Connected {
 			continue

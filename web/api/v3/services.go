@@ -130,7 +130,8 @@ func (a *servicesAPI) subscribers(c *fiber.Ctx, p *nacos.Params) error {
 		return err
 	}
 	k := service.Key()
-	all, _ := service.Subscribers(nacos.Context(c))
+	all, missing := service.Subscribers(nacos.Context(c))
+	nacos.WarnOfMissing(c, missing)
 	var out []subscriber
 	for _, s := range nacos.PageOfList(all, no, size) {
 		ip, port, _ := nacos.SubscriberOf(&s.Client)

@@ -98,8 +98,11 @@ func (v *view) list() error {
 		},
 		Empty: components.Empty{Icon: "clients", Title: w.None, Text: w.NoneText, Href: page.PathConnect, Action: w.NoneAction},
 	}
+	if len(missing) > 0 {
+		m.Empty = v.UnknownClients()
+	}
 	if len(all) > 0 {
-		m.Answer = []components.State{{Text: i18n.Fill(w.ConnectedCount, v.Count(len(all)))}}
+		m.Answer = []components.State{{Text: i18n.Fill(w.ConnectedCount, v.ClientCount(len(all), missing))}}
 		m.Empty = components.Empty{Icon: "search", Title: w.NoneFound, Text: w.NoneFoundText, Href: page.PathClients, Action: w.ShowAll}
 	}
 	if behind > 0 {

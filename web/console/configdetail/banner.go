@@ -37,18 +37,13 @@ func (v *view) status() *status {
 	return v.known
 }
 
-// syncState is never good while clients are lost, or a node doesn't respond.
+// syncState is empty for a canary that is known to have no clients.
 func (v *view) syncState(counts delivery.SyncCounts, lost int) components.State {
-	state := configview.SyncState(v.Request, counts.InSync, counts.Listeners+lost)
-	switch {
-	case len(v.status().Missing) > 0:
-		state.Kind = "wait"
-	case counts.Listeners+lost == 0:
+	missing := v.status().Missing
+	if counts.Listeners+lost+len(missing) == 0 {
 		return components.State{}
-	case lost > 0:
-		state.Kind = "bad"
 	}
-	return state
+	return configview.SyncState(v.Request, ops.ConfigClients{SyncCounts: counts, Lost: lost, Missing: missing})
 }
 
 // banner describes a canary of the item, or a rollout that was rolled back.
@@ -79,7 +74,8 @@ func (v *view) banner(it *ops.Item, s *ops.CanaryStatus) views.Banner {
 	own := v.status().Versions[g.Name]
 	m.Sync = v.syncState(own, v.status().loss.Since[g.Name])
 	if own.Listeners > 0 {
-		m.Receivers = views.Link{Text: i18n.Fill(w.CanaryReceivers, v.Count(own.Listeners)), Href: page.ConfigURL(k, page.TabClients, "state", stateCanary)}
+		count := v.ClientCount(own.Listeners, v.status().Missing)
+		m.Receivers = views.Link{Text: i18n.Fill(w.CanaryReceivers, count), Href: page.ConfigURL(k, page.TabClients, "state", stateCanary)}
 		if s.Rollout != nil { // its steps have the number
 			m.Receivers.Text = w.ViewClients
 		}

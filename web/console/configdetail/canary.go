@@ -11,7 +11,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
-	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/ops"
 	views "github.com/nacre-server/nacre/views/config"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -55,7 +54,7 @@ func (v *view) variants(it *ops.Item, open *widening) (list []views.Variant) {
 		})
 		m.Keys = textview.KeyDifference(v.Request, textview.TypeOf(typ, g.Key, own.Content), all.Content, own.Content)
 		if open != nil && open.gray == g.Name && v.canWrite() && rollout.IsEditable(g.Rule) {
-			m.Widen = v.widenForm(it, v.Ops.Clients.Affected(v.Ctx.UserContext(), v.Caller(), v.key), open)
+			m.Widen = v.widenForm(open)
 		}
 		list = append(list, m)
 	}
@@ -65,8 +64,8 @@ func (v *view) variants(it *ops.Item, open *widening) (list []views.Variant) {
 func variantID(g *ops.Canary) string { return "canary-" + strconv.FormatInt(g.ID, 10) }
 
 // widenForm returns the form that changes the clients of a canary.
-func (v *view) widenForm(it *ops.Item, rows []delivery.Listening, open *widening) *views.Widen {
-	c := rollout.Canary{Key: v.key, Item: it, Gray: open.gray, Listeners: rows}
+func (v *view) widenForm(open *widening) *views.Widen {
+	c := rollout.CanaryOf(v.Request, v.key, open.gray)
 	m := &views.Widen{
 		Action: pathWiden, Hidden: append(page.KeyFields(v.key), [2]string{"gray", open.gray}, [2]string{"revision", strconv.FormatUint(open.revision, 10)}),
 		Clients: c.Form(v.Request, &open.target, open.problem, false), Cancel: page.ConfigURL(v.key, page.TabContent),
@@ -77,7 +76,7 @@ func (v *view) widenForm(it *ops.Item, rows []delivery.Listening, open *widening
 
 // matchingClients responds with the clients that match the choice in the form.
 func (v *view) matchingClients() error {
-	c := rollout.Canary{Key: v.key, Item: v.Item(v.key), Gray: v.Ctx.Query("gray"), Listeners: v.Ops.Clients.Affected(v.Ctx.UserContext(), v.Caller(), v.key)}
+	c := rollout.CanaryOf(v.Request, v.key, v.Ctx.Query("gray"))
 	t := rollout.Read(v.Request)
 	return v.Render(publish.MatchingClients(c.Matches(v.Request, &t)))
 }

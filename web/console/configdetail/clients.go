@@ -2,6 +2,7 @@ package configdetail
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/csv"
 	"net/url"
 	"slices"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	views "github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/components"
 	configviews "github.com/nacre-server/nacre/views/config"
@@ -107,8 +109,8 @@ func (v *view) addDelivery(h *configviews.Head, it *ops.Item) {
 		if formal.InSync == 1 {
 			received = texts.OneHasRevision
 		}
-		add(true, "", i18n.Fill(received, v.Count(formal.InSync), v.Count(now.Listeners+lost), revision))
-		add(true, "", i18n.Fill(texts.KeepCanary, v.Count(now.Listeners-formal.Listeners)))
+		add(true, "", i18n.Fill(received, v.Count(formal.InSync), v.ClientCount(now.Listeners+lost, now.Missing), revision))
+		add(true, "", i18n.Fill(texts.KeepCanary, v.ClientCount(now.Listeners-formal.Listeners, now.Missing)))
 	}
 	if now.Behind > 0 || !hasCanary && now.Listeners+lost > 0 {
 		h.Delivery = append(h.Delivery, v.receivedState(&timing))
@@ -131,7 +133,7 @@ func (v *view) addDelivery(h *configviews.Head, it *ops.Item) {
 func (v *view) receivedState(timing *delivery.Listeners) components.State {
 	now, w, texts := v.status(), &v.Words.Clients, views.TextsIn(v.Words)
 	lost := now.loss.Total()
-	all := v.Count(now.Listeners + lost)
+	all := v.ClientCount(now.Listeners+lost, now.Missing)
 	some := i18n.Fill(w.SomeInSync, v.Count(now.InSync), all)
 	switch {
 	case now.Behind == 1:
@@ -157,14 +159,16 @@ func seconds(w *i18n.Clients, ms int64) string {
 	return i18n.Fill(w.Seconds, strconv.FormatFloat(float64(ms)/1000, 'f', digits, 64))
 }
 
-// listenersCSV exports all listeners that match the filter.
+// listenersCSV exports all listeners that match the filter. Each node that did not respond gets a last row, and changes the name of
+// the file.
 func (v *view) listenersCSV() error {
 	k := v.key
 	w, p := &v.Words.Clients, &v.Words.Parts
 	b := bytes.NewBufferString(nacos.ByteOrderMark)
 	out := csv.NewWriter(b)
-	_ = out.Write([]string{w.ID, w.CSVClient, w.CSVAddress, w.App, w.SDK, w.Labels, w.Transport, w.CSVConnected,
-		w.State, w.CSVBehindFor, w.MD5, w.CSVExpectedMD5, p.Revision, w.OnlyCanary, w.Push, w.Ack, w.Node})
+	columns := []string{w.ID, w.CSVClient, w.CSVAddress, w.App, w.SDK, w.Labels, w.Transport, w.CSVConnected,
+		w.State, w.CSVBehindFor, w.MD5, w.CSVExpectedMD5, p.Revision, w.OnlyCanary, w.Push, w.Ack, w.Node}
+	_ = out.Write(columns)
 	at := func(ms int64) string { return v.Moment(ms).Absolute }
 	x, err := v.namedListeners(v.Ctx.Query("state"))
 	if err != nil {
@@ -184,11 +188,18 @@ func (v *view) listenersCSV() error {
 		}
 		_ = out.Write(row)
 	}
+	name := k.DataID + "-clients.csv"
+	for _, node := range x.Missing {
+		name = k.DataID + "-clients-incomplete.csv"
+		row := make([]string, len(columns))
+		row[0], row[len(row)-1] = v.AbsentNodes([]clusterquery.MissingNode{node}), nacos.NoFormula(node.Name)
+		_ = out.Write(row)
+	}
 	out.Flush() // can't fail: it writes to memory
 	page.SetSecurityHeaders(v.Ctx, "")
 	v.Ctx.Set(fiber.HeaderCacheControl, "no-store")
 	v.Ctx.Set(fiber.HeaderContentType, "text/csv; charset=utf-8")
-	v.Ctx.Set(fiber.HeaderContentDisposition, "attachment; filename*=UTF-8''"+url.PathEscape(k.DataID+"-clients.csv"))
+	v.Ctx.Set(fiber.HeaderContentDisposition, "attachment; filename*=UTF-8''"+url.PathEscape(name))
 	return v.Ctx.Send(b.Bytes())
 }
 
@@ -196,17 +207,17 @@ func (v *view) listenersCSV() error {
 // that are out of date.
 func (v *view) retry() error {
 	k := v.key
-	text := v.Words.Clients.NotifiedNone
-	n, err := v.Ops.Clients.Renotify(v.Ctx.UserContext(), v.Caller(), k, v.Value("client"))
+	n, missing, err := v.Ops.Clients.Renotify(v.Ctx.UserContext(), v.Caller(), k, v.Value("client"))
 	if err != nil {
 		return err
 	}
+	text := v.AbsentNodes(missing)
 	if n > 0 {
-		text = i18n.Fill(v.Words.Clients.Notified, v.Count(n))
+		text = strings.TrimSpace(i18n.Fill(v.Words.Clients.Notified, v.Count(n)) + " " + text)
 	}
 	back := page.LocalPath(v.Value("back"))
 	if back == page.PathHome {
 		back = page.ConfigURL(k, page.TabClients)
 	}
-	return v.Done(back, text, "")
+	return v.Done(back, cmp.Or(text, v.Words.Clients.NotifiedNone), "")
 }

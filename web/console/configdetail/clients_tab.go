@@ -62,7 +62,9 @@ func (v *view) listeners() error {
 				return err
 			}
 		}
-		v.addGroups(&m, withText(x.Rows, text), state+text != "")
+		v.addGroups(&m, withText(x.Rows, text), x.Missing, state+text != "")
+	case len(x.Missing) > 0:
+		m.Empty = v.UnknownClients()
 	case v.status().loss.Total() > 0:
 		m.Empty = components.Empty{Icon: "warning", Title: texts.AllLost, Text: texts.AllLostText}
 	default:
@@ -208,19 +210,23 @@ func groupListeners(rows []clusterquery.Listening) []*listenerGroup {
 }
 
 // addGroups adds one page of the listeners' applications. A filter opens them.
-func (v *view) addGroups(m *views.Tab, rows []clusterquery.Listening, isFiltered bool) {
+func (v *view) addGroups(m *views.Tab, rows []clusterquery.Listening, missing []clusterquery.MissingNode, isFiltered bool) {
 	groups := groupListeners(rows)
 	apps, largest := make(map[string]bool), 0
 	for _, g := range groups {
 		apps[g.app], largest = true, max(largest, len(g.members))
 	}
-	m.Summary = i18n.Fill(views.TextsIn(v.Words).InApplications, v.Count(len(rows)), v.Count(len(apps)))
+	m.Summary = i18n.Fill(views.TextsIn(v.Words).InApplications, v.ClientCount(len(rows), missing), v.Count(len(apps)))
 	number := paging.Number(v.Ctx, "page")
 	m.Pager = paging.ShortLinks(v.Request, pathListeners, v.tabQuery(), number, len(groups))
 	groups = paging.Rows(groups, number)
 	for _, g := range groups {
 		row := v.groupRow(g, min(max(maxAddresses/len(groups), minAddresses), paging.PerPage))
 		row.Largest = largest
+		row.Count = components.State{Kind: "good", Text: v.Count(g.received) + "/" + v.ClientCount(len(g.members), missing)}
+		if g.lacks() || len(missing) > 0 {
+			row.Count.Kind = "wait"
+		}
 		if isFiltered {
 			// A refresh keeps a group as the user has folded it, so only one with another ID opens.
 			row.ID, row.Open = row.ID+"-found", true
@@ -234,10 +240,6 @@ func (v *view) groupRow(g *listenerGroup, shown int) views.Group {
 	id := shortToken(g.app + "\n" + g.canary)
 	row := views.Group{
 		ID: "app-" + id, Name: cmp.Or(g.app, v.Words.Clients.NoApp), SDKs: v.sdksOf(g), Received: g.received, Clients: len(g.members),
-		Count: components.State{Kind: "good", Text: v.Count(g.received) + "/" + v.Count(len(g.members))},
-	}
-	if g.lacks() {
-		row.Count.Kind = "wait"
 	}
 	if g.canary != "" {
 		row.Canary = i18n.Fill(v.Words.Clients.Canary, rollout.Name(v.Words, g.canary))

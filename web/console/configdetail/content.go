@@ -7,7 +7,6 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
@@ -15,12 +14,7 @@ import (
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/configview"
-	"github.com/nacre-server/nacre/web/console/page/confirm"
 	"github.com/nacre-server/nacre/web/console/page/snippets"
-)
-
-const (
-	pathDelete = page.PathConfig + "/delete"
 )
 
 const (
@@ -145,40 +139,6 @@ func (v *view) raw() error {
 		return v.SendFile(&page.File{Name: k.DataID, Content: content})
 	}
 	return page.Send(v.Ctx, content)
-}
-
-// delete deletes a configuration and its canaries, unless they have changed since the page showed them.
-func (v *view) delete() error {
-	k := v.key
-	if !confirm.Given(v.Request, k.Namespace, confirm.Deletion) {
-		return v.showContent(fiber.StatusBadRequest, k, i18n.Fill(views.TextsIn(v.Words).DeleteTyped, v.NamespaceName(k.Namespace)), nil)
-	}
-	back := page.ListURL(k.Namespace, "", false)
-	item := v.Item(k)
-	shown, err := v.Condition(paramShown)
-	switch {
-	case err != nil:
-		return err
-	case item == nil:
-		return v.Done(back, i18n.Fill(views.TextsIn(v.Words).AlreadyDeleted, k.DataID), "")
-	case shown != stampOf(item):
-		return v.showNotDeleted()
-	}
-	removal := ops.Removal(k, "", config.Note{})
-	removal.IfRevision = newestFormal(item)
-	if item.Published() != nil && confirm.AsksApproval(v.Request, k.Namespace) {
-		err = confirm.AskApproval(v.Request, "", removal)
-	} else {
-		err = configview.Delete(v.Request, removal, back)
-	}
-	if fault.CodeOf(err) == config.CodeCAS {
-		return v.showNotDeleted()
-	}
-	return err
-}
-
-func (v *view) showNotDeleted() error {
-	return v.showContent(fiber.StatusConflict, v.key, views.TextsIn(v.Words).DeleteStale, nil)
 }
 
 func (v *view) snippetsPage() error {

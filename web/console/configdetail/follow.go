@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// paramShown is the query parameter or form field with the stamp of the versions that an open page shows.
+// paramShown is the query parameter with the stamp of the versions that an open page shows.
 const paramShown = "shown"
 
 // stampOf returns a text that differs after each change of a configuration or its canaries. `it` may be nil.

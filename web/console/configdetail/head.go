@@ -16,8 +16,6 @@ import (
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/clientview"
-	"github.com/nacre-server/nacre/web/console/page/configview"
-	"github.com/nacre-server/nacre/web/console/page/confirm"
 	"github.com/nacre-server/nacre/web/console/page/rollout"
 )
 
@@ -45,7 +43,6 @@ func routes(r *page.Router) {
 	r.Get(pathRaw, on((*view).raw))
 	r.For(page.Members).Post(pathReveal, on((*view).reveal)) // reading secrets doesn't need the permission to write
 	r.Get(page.PathConfig+"/"+page.TabSnippets, on((*view).snippetsPage))
-	r.Post(pathDelete, on((*view).delete))
 	r.Get(page.PathConfig+"/"+page.TabHistory, on((*view).history))
 	r.Get(page.PathVersion, on((*view).version))
 	r.Get(pathCompare, on((*view).compare))
@@ -93,7 +90,7 @@ func (v *view) head(k config.Key, item *ops.Item, tab string) views.Head {
 		{Text: w.TabHistory, Href: page.ConfigURL(k, page.TabHistory), Current: tab == page.TabHistory, Key: "h"},
 	}
 	if status.Listeners > 0 {
-		h.Tabs[2].Count = v.Count(status.Listeners)
+		h.Tabs[2].Count = v.ClientCount(status.Listeners, status.Missing)
 	}
 	if tab != page.TabKeys && !hasKeys(item.Published()) {
 		h.Tabs = slices.Delete(h.Tabs, 1, 2)
@@ -107,6 +104,8 @@ func (v *view) head(k config.Key, item *ops.Item, tab string) views.Head {
 	v.addOutcomes(&h)
 	if tab == page.TabClients {
 		v.addDelivery(&h, item)
+	} else if len(status.Missing) > 0 { // the tab Clients names them above its list
+		h.Delivery = []components.State{{Kind: "wait", Text: v.AbsentNodes(status.Missing)}}
 	}
 	if b := v.result(item); b != nil {
 		h.Banners = append(h.Banners, *b)
@@ -135,18 +134,9 @@ func (v *view) head(k config.Key, item *ops.Item, tab string) views.Head {
 			h.Owner = views.Link{Text: owner, Href: page.ListURL(k.Namespace, "owner:"+page.QuoteSearch(owner), false)}
 		}
 	}
-	if !v.canWrite() {
-		return h
+	if v.canWrite() {
+		h.DeleteHref = page.PathDelete + "?" + url.Values{"ns": {k.Namespace}, "row": {page.RowID(k)}}.Encode()
 	}
-	h.Delete = &components.Confirm{
-		ID: "delete", Title: w.DeleteTitle, Text: i18n.Fill(w.DeleteText, v.Count(status.Listeners)), Unaffected: w.DeleteStays, Action: pathDelete, Button: v.Words.Parts.Delete,
-		Hidden: append(page.KeyFields(k), [2]string{paramShown, stampOf(item)}), CSRF: v.CSRF(), Words: &v.Words.Parts,
-	}
-	// A background refresh doesn't replace the delete dialog, so its warnings are only computed for a full page.
-	if v.Ctx.Query("status") == "" {
-		h.Delete.Items = configview.Disturbances(v.Request, v.Ops.Configs.Disturbs(v.Ctx.UserContext(), v.Caller(), ops.Removal(k, "", config.Note{})))
-	}
-	confirm.AddTo(v.Request, h.Delete, k.Namespace)
 	return h
 }
 

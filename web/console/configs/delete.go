@@ -14,16 +14,18 @@ import (
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/publish"
 	"github.com/nacre-server/nacre/views/requests"
+	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/configview"
 	"github.com/nacre-server/nacre/web/console/page/confirm"
 	"github.com/nacre-server/nacre/web/console/page/review"
+	"github.com/nacre-server/nacre/web/console/page/rollout"
 )
 
 // deleteSelected deletes the selected configurations. To confirm, the user must type the number of configurations if
 // there are several, or the name of the namespace if it is protected. With scripts, the review is a dialog.
 func (v *view) deleteSelected(keys []config.Key) error {
 	w := configs.TextsIn(v.Words)
-	r := v.reviewOf(pathDeleteMany, w.DeleteTitleOne, w.DeleteTitle, keys)
+	r := v.reviewOf(page.PathDelete, w.DeleteTitleOne, w.DeleteTitle, keys)
 	r.Lead = w.DeleteText
 	r.Verb = v.Words.Parts.Delete
 	r.Reverts = true
@@ -38,8 +40,14 @@ func (v *view) deleteSelected(keys []config.Key) error {
 	if err != nil {
 		return err
 	}
-	r.Address = pathDeleteMany
-	r.Action = pathDeleteMany + "?seen=" + plan.ID
+	r.Address = page.PathDelete
+	// A deletion also ends the canaries of its files, which the ID of its plan doesn't cover.
+	var newestCanary uint64
+	for _, k := range keys {
+		newestCanary = max(newestCanary, rollout.Latest(v.Item(k)))
+	}
+	state := plan.ID + "-" + strconv.FormatUint(newestCanary, 10)
+	r.Action = page.PathDelete + "?seen=" + state
 	var existing []review.File
 	for i, row := range plan.Rows {
 		f := &r.Files[i]
@@ -51,7 +59,7 @@ func (v *view) deleteSelected(keys []config.Key) error {
 		}
 	}
 
-	// The review and the dialog send the plan that they showed. The list sends the newest revision of its rows.
+	// The review and the dialog send the state that they showed. The list sends the newest revision of its rows.
 	seen := v.Value("seen")
 	listed, notListed := v.NumberCondition("listed")
 	disturbs := configview.Disturbances(v.Request, plan.Rows...)
@@ -71,7 +79,7 @@ func (v *view) deleteSelected(keys []config.Key) error {
 		return r.Show(fiber.StatusOK, "")
 	case seen == "" && notListed != nil:
 		return r.ShowRefusal(notListed)
-	case seen != "" && seen != plan.ID:
+	case seen != "" && seen != state:
 		return r.ShowStale()
 	case len(existing) == 0:
 		return v.Done(r.Back, w.DeletedNone, "")
@@ -90,11 +98,16 @@ func (v *view) deleteDialog(r *review.Review, keys []config.Key, disturbs []stri
 		Title: r.Heading, Text: r.Lead, Unaffected: strings.Join(r.Notes, " "), Items: disturbs,
 		Action: r.Action, Hidden: r.Hidden, Button: r.Verb, RequiredText: r.TextToType(r.Files),
 	}
-	clients := v.Ops.Clients.SyncCounts(v.Ctx.UserContext(), v.Caller(), keys)
+	clients := v.Ops.Clients.SyncCountsWithLost(v.Ctx.UserContext(), v.Caller(), keys)
+	c.Note = v.AbsentNodes(clients[0].Missing)
 	approval := ""
 	for i, k := range keys {
 		name := v.NamespaceName(k.Namespace)
-		c.Items = append(c.Items, i18n.Fill(configs.TextsIn(v.Words).DeleteItem, k.DataID, k.Group, name, v.Count(clients[i].Listeners)))
+		count := i18n.Fill(publish.TextsIn(v.Words).Clients, v.ClientCount(clients[i].Listeners, clients[i].Missing))
+		if clients[i].Listeners == 0 && len(clients[i].Missing) > 0 {
+			count = v.Words.Clients.ClientsUnknown
+		}
+		c.Items = append(c.Items, strings.Join([]string{k.DataID, k.Group, name, count}, " · "))
 		if v.Ops.Requests.Requires(k.Namespace) {
 			c.Reason = confirm.Field(v.Request, k.Namespace, confirm.Deletion)
 			approval = i18n.Fill(requests.TextsIn(v.Words).RequiresApproval, name)

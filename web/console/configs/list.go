@@ -24,7 +24,6 @@ import (
 	"github.com/nacre-server/nacre/views/environments"
 	"github.com/nacre-server/nacre/views/history"
 	"github.com/nacre-server/nacre/views/i18n"
-	"github.com/nacre-server/nacre/views/outcome"
 	"github.com/nacre-server/nacre/views/transfer"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/configview"
@@ -50,11 +49,11 @@ func routes(r *page.Router) {
 	on := page.With(newView)
 	r.Get(page.PathConfigs, on((*view).list))
 	for path, serve := range map[string]func(*view) error{
-		pathDeleteMany: withSelected(auth.Write, (*view).deleteSelected),
-		pathTag:        withSelected(auth.Write, (*view).tag),
-		pathReplace:    withSelected(auth.Write, (*view).replace),
-		pathSetKey:     withSelected(auth.Write, (*view).setKey),
-		page.PathClone: withSelected(auth.Read, (*view).copySelected),
+		page.PathDelete: withSelected(auth.Write, (*view).deleteSelected),
+		pathTag:         withSelected(auth.Write, (*view).tag),
+		pathReplace:     withSelected(auth.Write, (*view).replace),
+		pathSetKey:      withSelected(auth.Write, (*view).setKey),
+		page.PathClone:  withSelected(auth.Read, (*view).copySelected),
 	} {
 		r.Post(path, on(serve))
 		r.Get(path, on(serve))
@@ -135,10 +134,10 @@ func (v *view) list() error {
 		keys[i] = found.Items[i].Key
 	}
 	models, outcomes := outcomeview.OfFiles(v.Request, keys)
-	m.MissingNodes = v.AbsentNodes(v.missing)
-	if slices.ContainsFunc(outcomes, func(x ops.Outcome) bool { return x.Incomplete }) {
-		m.MissingNodes = cmp.Or(m.MissingNodes, outcome.TextsIn(v.Words).UncountedHint)
+	for i := range outcomes {
+		v.missing = clusterquery.JoinMissing(v.missing, outcomes[i].Missing)
 	}
+	m.MissingNodes = v.AbsentNodes(v.missing)
 	if f.String() == "" {
 		m.Troubles = v.troubles(keys, outcomes)
 	}
@@ -252,7 +251,7 @@ func (v *view) addActions(m *configs.List, f filter) {
 	}
 	m.ExportAction = pathExportSome
 	if v.CanWriteSome(in) {
-		m.DeleteAction, m.SetKeyAction = pathDeleteMany, pathSetKey
+		m.DeleteAction, m.SetKeyAction = page.PathDelete, pathSetKey
 		m.Actions = []configs.Link{{Text: w.Tag, Href: pathTag}, {Text: configs.KeyTextsIn(v.Words).SetKey, Href: pathSetKey}, {Text: w.Replace, Href: pathReplace}}
 	}
 	if !v.CanWriteSome(auth.All(auth.Configs)) {

@@ -23,7 +23,6 @@ import (
 )
 
 const (
-	pathDeleteMany = page.PathConfigs + "/delete"
 	pathExportSome = page.PathConfigs + "/export"
 	pathTag        = page.PathConfigs + "/tag"
 	pathReplace    = page.PathConfigs + "/replace"

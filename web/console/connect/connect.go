@@ -109,7 +109,10 @@ func (v *view) facts(ns string) []components.Fact {
 func (v *view) connected() (text, missing string) {
 	w := views.TextsIn(v.Words)
 	clients, absent := v.Ops.Clients.Processes(v.Ctx.UserContext(), v.Caller(), "")
-	number := v.Count(len(clients))
+	number := v.ClientCount(len(clients), absent)
+	if len(clients) == 0 && len(absent) > 0 {
+		return v.Words.Clients.ClientsUnknown, v.AbsentNodes(absent)
+	}
 	if len(absent) > 0 {
 		return i18n.Fill(w.Connected, number), v.AbsentNodes(absent)
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/views/edit"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
@@ -17,38 +18,42 @@ const pathReceivers = page.PathEdit + "/receivers"
 // doesn't delay the editor.
 func (v *view) receivers() error {
 	w := edit.TextsIn(v.Words)
-	instances, clients := v.countReceivers(v.checkedKey(), v.Ctx.Query("gray"))
+	instances, clients, missing := v.countReceivers(v.checkedKey(), v.Ctx.Query("gray"))
 	var counts []string
 	if instances > 0 {
-		counts = append(counts, i18n.Fill(w.Instances, v.Count(instances)))
+		counts = append(counts, i18n.Fill(w.Instances, v.ClientCount(instances, missing)))
 	}
 	if clients > 0 {
-		counts = append(counts, i18n.Fill(w.Clients, v.Count(clients)))
+		counts = append(counts, i18n.Fill(w.Clients, v.ClientCount(clients, missing)))
 	}
 	text := w.WillReceive
 	switch {
 	case len(counts) > 0:
-	case v.mayHaveUnknownClients(v.checkedKey()):
-		text = w.UnknownClients
+	case len(missing) > 0, !v.seesClients(v.checkedKey()):
+		text = v.Words.Clients.ClientsUnknown
 	default:
 		text = w.NoClients
+	}
+	if len(missing) > 0 {
+		text = i18n.Fill(w.NoResponse, text, clusterquery.NamesOf(missing))
 	}
 	return v.JSON(fiber.StatusOK, fiber.Map{"count": strings.Join(counts, w.And), "text": text})
 }
 
 // countReceivers counts the listeners of a configuration or canary. Those that have registered no instance are clients.
-func (v *view) countReceivers(k config.Key, gray string) (instances, clients int) {
+func (v *view) countReceivers(k config.Key, gray string) (instances, clients int, missing []clusterquery.MissingNode) {
 	ctx := v.Ctx.UserContext()
 	listeners := make(map[string]bool)
-	for _, l := range v.Ops.Clients.Affected(ctx, v.Caller(), k) {
+	affected, missing := v.Ops.Clients.Affected(ctx, v.Caller(), k)
+	for _, l := range affected {
 		if gray == "" || l.Gray == gray {
 			listeners[l.Client.ID] = true
 		}
 	}
 	if len(listeners) == 0 {
-		return 0, 0
+		return 0, 0, missing
 	}
-	processes, _ := v.Ops.Clients.Processes(ctx, v.Caller(), k.Namespace) // a missing node has no listeners either
+	processes, silent := v.Ops.Clients.Processes(ctx, v.Caller(), k.Namespace)
 	for _, p := range processes {
 		if !p.HasInstance() {
 			continue
@@ -61,5 +66,5 @@ func (v *view) countReceivers(k config.Key, gray string) (instances, clients int
 			instances++
 		}
 	}
-	return instances, len(listeners)
+	return instances, len(listeners), clusterquery.JoinMissing(missing, silent)
 }

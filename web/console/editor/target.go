@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/publish"
@@ -34,27 +34,24 @@ func (v *view) target(wk *form, h *published, p decision) publish.Target {
 		}
 		t.Fixed = true
 	}
-	c := rollout.Canary{Key: wk.key, Item: it, Gray: wk.gray, Listeners: v.Ops.Clients.Affected(v.Ctx.UserContext(), v.Caller(), wk.key)}
+	c := rollout.CanaryOf(v.Request, wk.key, wk.gray)
 	t.Clients = c.Form(v.Request, &p.target, p.wrongTarget, true)
 	t.Clients.ShowURL = pathReview
 	isChosen := p.canary || p.guarded // by the user, by the namespace's default, or because the change has failed before
-	if len(c.Listeners) == 0 && !isChosen && !v.mayNeedRollout(wk.key) {
+	if len(c.Listeners)+len(c.Missing) == 0 && !isChosen && !v.mayNeedRollout(wk.key) {
 		t.Folded, t.Guarded = true, nil
 	}
 	return t
 }
 
-// mayNeedRollout reports whether the ways to publish matter for a file without known clients: it has a canary, its namespace
-// requires rollouts, or it may have clients that are not listed.
+// mayNeedRollout reports whether the ways to publish matter for a file without clients: it has a canary, its namespace requires
+// rollouts, or the user may not see its clients.
 func (v *view) mayNeedRollout(k config.Key) bool {
 	if rollout.Latest(v.Item(k)) != 0 || v.Ops.Namespaces.Access(v.Caller(), k.Namespace).RequireRollout {
 		return true
 	}
-	return v.mayHaveUnknownClients(k)
+	return !v.seesClients(k)
 }
 
-// mayHaveUnknownClients reports whether a node hasn't reported its listeners.
-func (v *view) mayHaveUnknownClients(k config.Key) bool {
-	listeners, err := v.Ops.Clients.Listeners(v.Ctx.UserContext(), v.Caller(), k, delivery.ListenerFilter{}, 1, 1)
-	return err != nil || len(listeners.Missing) > 0
-}
+// seesClients reports whether the user may list the clients of k.
+func (v *view) seesClients(k config.Key) bool { return v.Caller().May(auth.View, auth.OfConfig(k)) }

@@ -195,11 +195,11 @@ func (v *view) addConfigs(ctx context.Context) {
 	for i := range found.Items {
 		keys[i] = found.Items[i].Key
 	}
-	// The second result isn't needed, because each count has its own flag Incomplete, which is set if a node didn't
-	// respond.
-	syncCounts, _ := v.Ops.Clients.SyncCountsWithLost(ctx, v.Caller(), keys)
-	for _, s := range syncCounts {
-		t := home.Tile{Name: s.Key.DataID, Href: page.ConfigURL(s.Key, page.TabContent), Note: configview.SyncStateWithLost(v.Request, s)}
+	for _, s := range v.Ops.Clients.SyncCountsWithLost(ctx, v.Caller(), keys) {
+		for _, node := range s.Missing {
+			v.silent = append(v.silent, node.DisplayName())
+		}
+		t := home.Tile{Name: s.Key.DataID, Href: page.ConfigURL(s.Key, page.TabContent), Note: configview.SyncState(v.Request, s)}
 		if v.Scope() == "" {
 			t.Note.Text = v.NamespaceName(s.Key.Namespace) + " · " + t.Note.Text
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/edit"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -69,16 +70,28 @@ func (r *Request) SetFlash(f Flash) {
 // and all other warnings are in English.
 func (r *Request) Translate(d ops.Disturbance) string {
 	if d.Deletes {
-		return i18n.Fill(publish.ProgressTextsIn(r.Words).KeptAfterDeletion, d.Key.DataID, d.ClientList(), d.KeyList())
+		return i18n.Fill(publish.ProgressTextsIn(r.Words).KeptAfterDeletion, d.Key.DataID, r.HostsOf(d), d.KeyList())
 	}
 	w := edit.TextsIn(r.Words)
 	switch d.Effect {
 	case ops.Kept:
 		return i18n.Fill(w.ValuesKept, d.Key.DataID, d.KeyList())
 	case ops.NeedsRestart:
-		return i18n.Fill(w.RestartNeeded, d.Key.DataID, d.ClientList(), d.KeyList())
+		return i18n.Fill(w.RestartNeeded, d.Key.DataID, r.HostsOf(d), d.KeyList())
 	}
 	return d.String()
+}
+
+// HostsOf lists the hosts that a side effect of a change reaches, and names the nodes whose clients are unknown.
+func (r *Request) HostsOf(d ops.Disturbance) string {
+	switch w := &r.Words.Clients; {
+	case len(d.Missing) == 0:
+		return d.ClientList()
+	case d.Clients == 0:
+		return i18n.Fill(w.OnMissingNodes, clusterquery.NamesOf(d.Missing))
+	default:
+		return i18n.Fill(w.AndOnMissingNodes, d.ClientList(), clusterquery.NamesOf(d.Missing))
+	}
 }
 
 func (f *Flash) encode() string {

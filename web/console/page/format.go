@@ -103,9 +103,19 @@ func (f *Format) AbsentNodes(list []clusterquery.MissingNode) string {
 	if len(list) == 0 {
 		return ""
 	}
-	names := make([]string, len(list))
-	for i, a := range list {
-		names[i] = a.DisplayName()
+	return i18n.Fill(f.Words.Clients.MissingNodes, clusterquery.NamesOf(list))
+}
+
+// ClientCount formats a number of clients. While nodes are missing, it is only a lower bound, such as "8+". The page must then also
+// show AbsentNodes, and says that the clients are unknown if it knows none.
+func (f *Format) ClientCount(n int, missing []clusterquery.MissingNode) string {
+	if len(missing) > 0 {
+		return f.Count(n) + "+"
 	}
-	return i18n.Fill(f.Words.Clients.MissingNodes, strings.Join(names, ", "))
+	return f.Count(n)
+}
+
+// UnknownClients replaces the empty state of a list of clients while nodes are missing.
+func (f *Format) UnknownClients() components.Empty {
+	return components.Empty{Icon: "clients", Title: f.Words.Clients.ClientsUnknown, Text: f.Words.Clients.ClientsUnknownText}
 }

@@ -14,6 +14,7 @@ const (
 	PathHome         = "/"
 	PathConfigs      = "/console/configs"
 	PathClone        = PathConfigs + "/clone"
+	PathDelete       = PathConfigs + "/delete"
 	PathDrafts       = PathConfigs + "/drafts"
 	PathDeleted      = PathConfigs + "?deleted=1"
 	PathCompare      = PathConfigs + "/compare"

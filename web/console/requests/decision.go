@@ -89,10 +89,9 @@ func (s *shown) canaryWay(place string) reviewpage.Way {
 		way = reviewpage.AllWay(reviewpage.To(s.Words, publish.TextsIn(s.Words).Publish, place), place, &s.m.Sentence.Impact)
 		way.Clients = s.w.AllAndCanary
 	case len(s.r.Items) == 1 && s.first.Rule != nil:
-		c := rollout.Canary{Key: k, Item: s.Item(k), Gray: s.r.Items[0].Gray}
-		c.Listeners = s.Ops.Clients.Affected(s.Ctx.UserContext(), s.Caller(), k)
-		way.Clients = c.MatchesOf(s.Request, *s.first.Rule).Reach
-		way.Reach = way.Clients
+		if reach := rollout.CanaryOf(s.Request, k, s.r.Items[0].Gray).MatchesOf(s.Request, *s.first.Rule).Reach; reach != "" {
+			way.Clients, way.Reach = reach, reach
+		}
 	}
 	return way
 }

@@ -281,9 +281,9 @@ func (c *card) followUp(ctx context.Context, change *ops.ActivityRow, x *ops.Out
 	if v.GrayName != "" || v.Revision != versions[0].Revision { // clients are only counted for the current, published version
 		return e, nil
 	}
-	counts, _ := c.Ops.Clients.SyncCountsWithLost(ctx, c.Caller(), []config.Key{v.Key})
+	counts := c.Ops.Clients.SyncCountsWithLost(ctx, c.Caller(), []config.Key{v.Key})
 	received, all := counts[0].InSync, counts[0].Listeners+counts[0].Lost
-	if all > 0 && !counts[0].Incomplete {
+	if all > 0 && len(counts[0].Missing) == 0 {
 		e.Delivery = components.Tab{Text: i18n.Fill(c.texts.Delivered, c.Count(received), c.Count(all)), Href: page.ConfigURL(v.Key, page.TabClients)}
 		if received == all {
 			e.Pearl = components.Healthy
@@ -342,7 +342,7 @@ func (c *card) received(x *ops.Outcome) outcome.Evidence {
 	}
 	served := x.Received + x.Lost
 	reachedAll := served == x.Clients && served >= c.sum.Before && x.OnCanary == 0 && x.Last.GrayName == ""
-	if x.Incomplete || !reachedAll {
+	if len(x.Missing) > 0 || !reachedAll {
 		return e
 	}
 	e.Text, e.Detail = i18n.Fill(w.All, c.Count(c.sum.Before)), w.Received

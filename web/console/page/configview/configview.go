@@ -9,7 +9,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops"
-	"github.com/nacre-server/nacre/views/components"
 	configviews "github.com/nacre-server/nacre/views/config"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/requests"
@@ -30,18 +29,6 @@ func CurrentBody(item *ops.Item, canary string) (body ops.Body, revision uint64)
 		return ops.Body{Content: e.Content, Attributes: e.Attributes}, e.Revision
 	}
 	return ops.Body{}, 0
-}
-
-// SyncState describes how many listeners are in sync.
-func SyncState(r *page.Request, inSync, all int) components.State {
-	s := components.State{Kind: "good", Text: i18n.Fill(r.Words.Parts.InSyncOf, r.Count(inSync), r.Count(all))}
-	switch {
-	case all == 0:
-		return components.State{Kind: "off", Text: r.Words.Parts.Nobody}
-	case inSync < all:
-		s.Kind = "wait"
-	}
-	return s
 }
 
 // OwnDraft returns the user's draft of a configuration, nil if there is none.

@@ -8,15 +8,20 @@ import (
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// SyncStateWithLost returns the label that says how many of a configuration's clients have its current version. Unlike in
-// SyncState, the total includes lost clients, which used the configuration and have disappeared. The label has the style
-// "wait" if a node didn't respond, and otherwise "bad" if clients were lost.
-func SyncStateWithLost(r *page.Request, s ops.ConfigClients) components.State {
-	state := SyncState(r, s.InSync, s.Listeners+s.Lost)
-	if s.Incomplete {
-		state.Kind = "wait"
-	} else if s.Lost > 0 {
+// SyncState returns the label that says how many of a configuration's clients have its current version. The total includes lost
+// clients, which used the configuration and have disappeared. It is never good while clients are lost, or a node doesn't respond.
+func SyncState(r *page.Request, s ops.ConfigClients) components.State {
+	all := s.Listeners + s.Lost
+	state := components.State{Kind: "good", Text: i18n.Fill(r.Words.Parts.InSyncOf, r.Count(s.InSync), r.ClientCount(all, s.Missing))}
+	switch {
+	case all == 0 && len(s.Missing) > 0:
+		return components.State{Kind: "wait", Text: r.Words.Clients.ClientsUnknown}
+	case all == 0:
+		return components.State{Kind: "off", Text: r.Words.Parts.Nobody}
+	case s.Lost > 0:
 		state.Kind = "bad"
+	case s.InSync < all, len(s.Missing) > 0:
+		state.Kind = "wait"
 	}
 	return state
 }

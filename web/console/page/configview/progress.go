@@ -61,7 +61,7 @@ func disturbance(r *page.Request, d ops.Disturbance) string {
 	}
 	text := i18n.Fill(effects[d.Effect], d.Key.DataID, subject)
 	if d.Clients > 0 {
-		text += " " + i18n.Fill(w.Keep, r.Count(d.Clients), d.ClientList())
+		text += " " + i18n.Fill(w.Keep, r.ClientCount(d.Clients, d.Missing), r.HostsOf(d))
 	}
 	return text
 }

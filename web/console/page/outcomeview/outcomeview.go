@@ -69,13 +69,13 @@ func (b *builder) addDelivery() {
 	if (x.IsBroken() || x.IsSuspect()) && x.Received < x.Clients {
 		return
 	}
-	count := b.Count(x.Received) + "/" + b.Count(x.Clients)
+	count := b.Count(x.Received) + "/" + b.ClientCount(x.Clients, x.Missing)
 	received := i18n.Fill(b.w.Received, count)
 	var p *views.Part
 	switch {
-	case x.Incomplete:
+	case len(x.Missing) > 0:
 		p = b.add("off", b.w.Unknown)
-		p.Title = b.w.UncountedHint
+		p.Title = b.AbsentNodes(x.Missing)
 		// Although some nodes didn't respond, the count is shown if the other nodes report clients that haven't received
 		// the change.
 		if x.Received < x.Clients {
@@ -138,7 +138,7 @@ func (b *builder) passedHint() string {
 func (b *builder) addHealth() {
 	var p *views.Part
 	switch health := b.x.Health; {
-	case b.x.Incomplete: // the delivery says so
+	case len(b.x.Missing) > 0: // the delivery says so
 		return
 	case b.x.IsSuspect():
 		// A change that is suspected of causing a failure gets no health label here, because addFailure labels it as a

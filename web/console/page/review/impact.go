@@ -8,6 +8,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/views/environments"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/publish"
@@ -54,11 +55,10 @@ func (r *Review) CountClients() {
 	for i := range r.Files {
 		keys[i] = r.Files[i].Change.Key
 	}
-	counts, missing := r.Ops.Clients.SyncCountsWithLost(r.Ctx.UserContext(), r.Caller(), keys)
-	r.absent = r.AbsentNodes(missing)
-	for i := range counts {
-		if n := counts[i].Listeners; n > 0 {
-			r.Files[i].Clients = i18n.Fill(publish.TextsIn(r.Words).Clients, r.Count(n))
+	for i, count := range r.Ops.Clients.SyncCountsWithLost(r.Ctx.UserContext(), r.Caller(), keys) {
+		r.missing = clusterquery.JoinMissing(r.missing, count.Missing)
+		if count.Listeners > 0 {
+			r.Files[i].Clients = i18n.Fill(publish.TextsIn(r.Words).Clients, r.ClientCount(count.Listeners, count.Missing))
 		}
 	}
 }
@@ -67,7 +67,7 @@ func (r *Review) CountClients() {
 // receive it.
 func (r *Review) Impact(files []File) publish.Impact {
 	w, short := publish.TextsIn(r.Words), publish.DecisionTextsIn(r.Words)
-	m := publish.Impact{Receivers: short.AllClients, Absent: r.absent}
+	m := publish.Impact{Receivers: short.AllClients, Absent: r.AbsentNodes(r.missing)}
 	if len(files) == 0 {
 		return m
 	}
@@ -79,7 +79,9 @@ func (r *Review) Impact(files []File) publish.Impact {
 	}
 	files = slices.DeleteFunc(slices.Clone(files), func(f File) bool { return f.Clients == "" })
 	if len(files) > maxSurveyed || r.Unlisted > 0 {
-		m.Text = i18n.Fill(w.ImpactFiles, r.Count(len(files)))
+		if len(files) > 0 || len(r.missing) == 0 {
+			m.Text = i18n.Fill(w.ImpactFiles, r.ClientCount(len(files), r.missing))
+		}
 		return m
 	}
 	clients := make(map[string]bool)
@@ -89,7 +91,9 @@ func (r *Review) Impact(files []File) publish.Impact {
 	for i := range files {
 		ch := &files[i].Change
 		bypassed := r.manualCanaries(ch)
-		for _, l := range r.Ops.Clients.Affected(r.Ctx.UserContext(), r.Caller(), ch.Key) {
+		listeners, missing := r.Ops.Clients.Affected(r.Ctx.UserContext(), r.Caller(), ch.Key)
+		r.missing = clusterquery.JoinMissing(r.missing, missing)
+		for _, l := range listeners {
 			id := l.Client.ID
 			if bypassed[l.Gray] {
 				onCanary[id] = true
@@ -101,13 +105,14 @@ func (r *Review) Impact(files []File) publish.Impact {
 			apps[cmp.Or(applications.Of(r.Request, ch.Key.Namespace, &l.Client), w.NoApp)]++
 		}
 	}
+	m.Absent = r.AbsentNodes(r.missing)
 	if len(clients) == 0 {
-		if r.absent == "" {
+		if len(r.missing) == 0 {
 			m.Text, m.Receivers = none, short.NoClients
 		}
 		return m
 	}
-	count := r.Count(len(clients))
+	count := r.ClientCount(len(clients), r.missing)
 	m.Text = i18n.Fill(w.ImpactApps, i18n.Fill(text, count), r.topNames(apps))
 	if !isCanary {
 		m.Count, m.Apps = i18n.Fill(w.Clients, count), r.topNames(apps)
@@ -116,7 +121,7 @@ func (r *Review) Impact(files []File) publish.Impact {
 		m.Canaries = i18n.Fill(w.ImpactCanaries, r.Count(len(onCanary)))
 	}
 	switch {
-	case r.absent != "": // the number would be too low
+	case len(r.missing) > 0: // the number would be too low
 	case isCanary:
 		m.Receivers = i18n.Fill(short.CanaryClients, count)
 	case isOptional, len(onCanary) > 0:

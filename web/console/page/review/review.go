@@ -14,6 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/views/publish"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/configview"
@@ -49,8 +50,8 @@ type Review struct {
 	Address string
 
 	Decision Decision
-	// absent names the nodes whose clients CountClients couldn't count, "" for none.
-	absent string
+	// missing has the nodes whose clients CountClients and Impact couldn't count.
+	missing []clusterquery.MissingNode
 }
 
 // File is the change of one configuration. The review completes its view. It has a checkbox if it has a token, which
@@ -211,7 +212,7 @@ func Expired(r *page.Request, to string) error {
 func ResultURL(r *page.Request, k config.Key, revision uint64) string {
 	tab := page.TabClients
 	d := r.Ops.Clients.Delivery(r.Ctx.UserContext(), r.Caller(), k)
-	if d.Total().Listeners+d.Lost+d.LostEarlier == 0 {
+	if d.Total().Listeners+d.Lost+d.LostEarlier+len(d.Missing) == 0 {
 		tab = page.TabContent
 	}
 	return page.ConfigURL(k, tab, "published", strconv.FormatUint(revision, 10))

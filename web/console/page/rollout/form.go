@@ -12,6 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/publish"
@@ -33,8 +34,16 @@ type Canary struct {
 	Key  config.Key
 	Item *ops.Item
 	Gray string
-	// Listeners are all clients that listen to the configuration.
+	// Listeners are the clients that listen to the configuration, except those of the Missing nodes.
 	Listeners []delivery.Listening
+	Missing   []clusterquery.MissingNode
+}
+
+// CanaryOf asks all nodes for the clients of k. `gray` is the name of a canary, "" for a new one.
+func CanaryOf(r *page.Request, k config.Key, gray string) *Canary {
+	c := &Canary{Key: k, Item: r.Item(k), Gray: gray}
+	c.Listeners, c.Missing = r.Ops.Clients.Affected(r.Ctx.UserContext(), r.Caller(), k)
+	return c
 }
 
 // Form returns the form fields that select the canary's clients, filled in from t. `problem` is the error to show,
@@ -129,8 +138,11 @@ func (c *Canary) MatchesOf(r *page.Request, rule canary.Rule) publish.Matches {
 		}
 		m.Rows = append(m.Rows, match)
 	}
-	m.Text = i18n.Fill(w.Matches, r.Count(count), r.Count(len(c.Listeners)))
-	m.Reach = i18n.Fill(publish.DecisionTextsIn(r.Words).Some, r.Count(count), r.Count(len(c.Listeners)))
+	matching, all := r.ClientCount(count, c.Missing), r.ClientCount(len(c.Listeners), c.Missing)
+	m.Text, m.Absent = r.Words.Clients.ClientsUnknown, r.AbsentNodes(c.Missing)
+	if count > 0 || len(c.Missing) == 0 {
+		m.Text, m.Reach = i18n.Fill(w.Matches, matching, all), i18n.Fill(publish.DecisionTextsIn(r.Words).Some, matching, all)
+	}
 	if count > len(m.Rows) {
 		m.More = i18n.Fill(w.CanaryMore, r.Count(count-len(m.Rows)))
 	}

@@ -132,7 +132,9 @@ func clientsOf(r *page.Request, o *ops.PromotionOrigin) components.State {
 	w := views.TextsIn(r.Words)
 	at := slices.IndexFunc(o.Progress.Files, func(f ops.Reach) bool { return f.Key == o.Key })
 	switch {
-	case at < 0, o.Progress.Incomplete:
+	case len(o.Progress.Missing) > 0:
+		return components.State{Kind: "off", Text: r.AbsentNodes(o.Progress.Missing)}
+	case at < 0:
 		return components.State{Kind: "off", Text: w.OriginClientsUnknown}
 	case o.Progress.Files[at].Clients == 0:
 		return components.State{Kind: "warn", Text: w.OriginNoClients}
