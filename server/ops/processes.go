@@ -24,6 +24,38 @@ type Process struct {
 	// Connections has at least one entry. Those with the most configurations come first.
 	Connections []*clusterquery.Connection
 	clusterquery.Usage
+	// Copies is the number of clients that share this address and application, if there are several. Otherwise it is 0.
+	Copies int
+}
+
+// Clients returns how many clients the process counts as; see clusterquery.SeparatePrograms.
+func (p *Process) Clients() int { return max(p.Copies, 1) }
+
+// roleOf returns what a connection with this usage is used for.
+func roleOf(u clusterquery.Usage) (r clusterquery.Role) {
+	for _, s := range u.Services {
+		if !s.Subscribed && (r.Service == "" || s.Key.Name < r.Service) {
+			r.Service = s.Key.Name
+		}
+	}
+	if len(u.Configs) > 0 {
+		r.Files = func(yield func(config.Key) bool) {
+			for _, file := range u.Configs {
+				if !yield(file.Key) {
+					return
+				}
+			}
+		}
+	}
+	return r
+}
+
+// CountClients returns the number of clients in a list of processes.
+func CountClients(list []Process) (n int) {
+	for i := range list {
+		n += list[i].Clients()
+	}
+	return n
 }
 
 // ClientCounts counts the configurations and services that clients use. Behind is the number of subscriptions that are out of date. Unknown
@@ -122,6 +154,7 @@ func (o Clients) group(c Caller, namespace string, all clusterquery.Connections)
 		inScope       clusterquery.Usage
 		idle, visible bool
 		service       string
+		role          clusterquery.Role // of inScope
 		// dataIDs is only needed for unnamed connections.
 		dataIDs []string
 	}
@@ -129,14 +162,11 @@ func (o Clients) group(c Caller, namespace string, all clusterquery.Connections)
 	for i, u := range all.Usages {
 		seen := narrow(u, configs, services)
 		x := usage{inScope: seen, idle: isIdle(u), visible: !isIdle(seen)}
-		for _, s := range seen.Services {
-			if !s.Subscribed && (x.service == "" || s.Key.Name < x.service) {
-				x.service = s.Key.Name
-			}
-		}
+		x.service = roleOf(seen).Service
 		if namespace != "" {
 			x.inScope = narrow(seen, func(k config.Key) bool { return k.Namespace == namespace }, func(k naming.Key) bool { return k.Namespace == namespace })
 		}
+		x.role = roleOf(x.inScope)
 		usages[i] = x
 	}
 	tenant := func(x *clusterquery.Connection) string {
@@ -181,7 +211,13 @@ func (o Clients) group(c Caller, namespace string, all clusterquery.Connections)
 		}
 		list[j].add(x, u.inScope)
 	}
+	var roles []clusterquery.Role
 	for i := range list {
+		roles = roles[:0]
+		for _, x := range list[i].Connections {
+			roles = append(roles, usages[x.Uses].role)
+		}
+		list[i].Copies = len(clusterquery.SeparatePrograms(roles))
 		slices.SortFunc(list[i].Connections, func(a, b *clusterquery.Connection) int {
 			return cmp.Or(len(usages[b.Uses].inScope.Configs)-len(usages[a.Uses].inScope.Configs), strings.Compare(a.ID, b.ID))
 		})

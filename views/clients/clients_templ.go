@@ -86,7 +86,7 @@ func clientCells(w *i18n.Clients, has Columns, c ClientInfo) templ.Component {
 		}
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
-		templ_7745c5c3_Err = NameCell(Link{c.Href, c.Name, strings.Join(c.Labels, ", ")}).Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = NameCell(Link{c.Href, c.Name, strings.Trim(c.Copies+" · "+strings.Join(c.Labels, ", "), " ·")}).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

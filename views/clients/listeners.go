@@ -12,6 +12,7 @@ type Tab struct {
 	config.Head
 	Live    Refresh
 	Lacking Lacking
+	Gone    Gone
 	// Summary counts the selected clients and their applications. It is "" if the configuration has no clients.
 	Summary string
 	Filter  Filter
@@ -19,6 +20,20 @@ type Tab struct {
 	Pager   *components.Pager
 	// Empty is shown if there are no groups.
 	Empty components.Empty
+}
+
+// Gone lists the clients that have disconnected since the last change, and are not back.
+type Gone struct {
+	Count string
+	Rows  []GoneRow
+	// More counts the clients that have no row. It is "" for none.
+	More string
+}
+
+// GoneRow is the address of a client that has disconnected. Reason is "" if nothing more is known.
+type GoneRow struct {
+	Link
+	Reason string
 }
 
 // Lacking lists the clients that have not received a change.

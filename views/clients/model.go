@@ -40,6 +40,8 @@ type ClientInfo struct {
 	Since                components.Moment
 	// Node is the node that the client is connected to, "" on a standalone server.
 	Node string
+	// Copies counts the clients of the row if several share its address and application. Otherwise it is "".
+	Copies string
 }
 
 var sdkName = regexp.MustCompile(`^Nacos-(\w+)-Client:v?(\d\S*)$`)

@@ -39,7 +39,7 @@ func TestCountsNameTheNodesThatTheyLack(t *testing.T) {
 		java := delivery.Client{ID: "java-" + k.DataID, IP: "127.0.2.1", SDK: "Nacos-Java-Client:v3.1.1"}
 		sites[2].connectListener(java).listen(k, content)
 	}
-	c.shows("/console/clients", "1 client connected.")
+	c.shows(page.PathClients, "1 client connected.")
 	for _, ip := range []string{"127.0.1.1", "127.0.1.2"} {
 		c.connectListener(delivery.Client{ID: ip, IP: ip}).listen(c.mixed, content)
 	}
@@ -98,14 +98,14 @@ func (c *silentNodeCase) checkPages() {
 	}
 	c.check(c.get("/"), "Clients unknown")
 	c.check(c.get("/console/configs"))
-	c.check(c.get("/console/clients"), "2+ clients connected")
-	c.check(c.get("/console/clients?ip=127.0.2.1"), "Clients unknown")
+	c.check(c.get(page.PathClients), "2+ clients connected")
+	c.check(c.get(page.PathClients+"?ip=127.0.2.1"), "Clients unknown")
 	c.check(c.get(page.PathConnect), "2+ clients connected")
 }
 
 func (c *silentNodeCase) checkAPIs(t *testing.T) {
 	token := first(regexp.MustCompile(`"accessToken":"([^"]*)"`),
-		c.newBrowser(t).post("/nacos/v1/auth/login", url.Values{"username": {"nacos"}, "password": {password}}).raw)
+		c.newBrowser(t).post("/nacos/v1/auth/login", url.Values{"username": {admin}, "password": {password}}).raw)
 	get := func(path string) answer { return c.newBrowser(t).get(path, "Authorization", "Bearer "+token) }
 	for _, path := range []string{
 		"/nacos/v1/cs/configs/listener?dataId=far.yml&group=g",
@@ -130,7 +130,7 @@ func (c *silentNodeCase) checkAPIs(t *testing.T) {
 	} {
 		get("/nacre/v1"+path).is(200, `"unreached":[{`, c.node)
 	}
-	get("/nacre/v1/client?id=java-far.yml").is(404, c.node)
+	get("/nacre/v1/clients/java-far.yml").is(404, c.node)
 }
 
 func (c *silentNodeCase) checkCommands(t *testing.T) {
@@ -143,7 +143,7 @@ func (c *silentNodeCase) checkCommands(t *testing.T) {
 		"set g/far.yml open=/x --wait 50ms": {1, "are not counted"},
 	} {
 		var out bytes.Buffer
-		env := cli.Env{Stdout: &out, Stderr: &out, Environ: []string{"NACRE_SERVER=" + c.URL, "NACRE_USER=nacos", "NACRE_PASSWORD=" + password}}
+		env := cli.Env{Stdout: &out, Stderr: &out, Environ: []string{"NACRE_SERVER=" + c.URL, "NACRE_PASSWORD=" + password}}
 		code := cli.Main(t.Context(), strings.Fields(line), env)
 		says := strings.Contains(out.String(), c.node) && strings.Contains(out.String(), want.text)
 		if code != want.code || !says || strings.Contains(out.String(), "0 of 0") {

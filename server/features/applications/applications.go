@@ -74,6 +74,14 @@ func withKey[K any](list []K, k K, compare func(a, b K) int) []K {
 	return list
 }
 
+// ClientCount returns the number of its clients. Several copies on one host are one entry of Clients, but each counts.
+func (a *Application) ClientCount() (n int) {
+	for _, p := range a.Clients {
+		n += p.Clients()
+	}
+	return n
+}
+
 func (a *Application) add(p *ops.Process) {
 	a.Clients = append(a.Clients, p)
 	a.Add(p)

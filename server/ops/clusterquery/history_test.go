@@ -102,6 +102,18 @@ func TestProcessWithSeveralConnectionsCountsOnce(t *testing.T) {
 	}
 }
 
+func TestCopiesOnOneHostCountOnTheirNodes(t *testing.T) {
+	_, nodes := newNodes(t, 2)
+	for i, node := range []int{0, 0, 1} {
+		nodes[node].connectListener(t, fmt.Sprint(i), "new") // all have one address, and subscribe to one file
+	}
+	for i, want := range []int{2, 1} {
+		if got := nodes[i].CountProcesses(t.Context()); got.Cluster != 3 || got.Local != want {
+			t.Errorf("node %d counts %+v, want %d of 3 clients", i, got, want)
+		}
+	}
+}
+
 func TestProcessesOfNodesAddUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, nodes := newNodes(t, 3)

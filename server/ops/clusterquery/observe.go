@@ -186,6 +186,8 @@ type Delivery struct {
 	// LostOf counts them by the version that they were served, and LostClients names them.
 	LostOf      map[string]int
 	LostClients []process.ID
+	// LostPollers has those of LostClients that polled, and have stopped.
+	LostPollers []process.ID
 	// LostSpared is the part of Lost that the last change can't have caused: the change was to a canary, and these
 	// listeners weren't in that canary.
 	LostSpared int
@@ -283,6 +285,9 @@ func (n *Nodes) deliveryOf(answers []Answer[rollAnswer], list func() []Answer[ro
 		replacements[id.App] += count
 		out.LostOf[canaryOf[id]] += count
 		out.Lost += count
+		if pollers[id] > 0 {
+			out.LostPollers = append(out.LostPollers, id)
+		}
 		out.LostSpared += min(count, spared[id])
 	}
 	departed = slices.DeleteFunc(departed, func(d delivery.Departure) bool { return lost[d.ID] <= leftInOrder[d.IP] })

@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
+	"iter"
 
 	"github.com/nacre-server/nacre/server/base/process"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
@@ -53,6 +55,7 @@ func preferred(ip string, a, b placement) placement {
 func (n *Nodes) CountProcesses(ctx context.Context) (count ProcessCount) {
 	var connections []process.Connection
 	var placements []placement
+	var roles []Role
 	bare := map[string]placement{} // connections that have neither an application name nor configurations, by IP address
 	for _, a := range n.Usage(ctx) {
 		for _, c := range a.Value.Clients {
@@ -72,6 +75,7 @@ func (n *Nodes) CountProcesses(ctx context.Context) (count ProcessCount) {
 			}
 			connections = append(connections, x)
 			placements = append(placements, at)
+			roles = append(roles, Role{Files: filesAt(a.Value.Keys, c.Keys)})
 		}
 	}
 	running := naming.ClientFilter{Keep: func(c *naming.Client) bool { return c.Kind != naming.PersistentClient }}
@@ -82,11 +86,14 @@ func (n *Nodes) CountProcesses(ctx context.Context) (count ProcessCount) {
 			at.rank = rankRegisters
 		}
 		placements = append(placements, at)
+		roles = append(roles, Role{Service: c.Service})
 	}
 	all, hasProcess := map[process.ID]placement{}, map[string]bool{}
+	members := map[process.ID][]int{} // the indexes of each one's connections
 	for i, id := range process.Group(connections) {
 		all[id] = preferred(id.IP, all[id], placements[i])
 		hasProcess[id.IP] = true
+		members[id] = append(members[id], i)
 	}
 	for ip, at := range bare {
 		id := process.ID{IP: ip}
@@ -94,12 +101,41 @@ func (n *Nodes) CountProcesses(ctx context.Context) (count ProcessCount) {
 			all[id] = preferred(ip, other, at)
 		}
 	}
-	for _, at := range all {
-		if at.isLocal {
-			count.Local++
+	var own []Role
+	for id, at := range all {
+		own = own[:0]
+		for _, i := range members[id] {
+			own = append(own, roles[i])
+		}
+		copies := SeparatePrograms(own)
+		for _, i := range copies {
+			count.add(placements[members[id][i]])
+		}
+		if copies == nil {
+			count.add(at)
 		}
 	}
-	count.Cluster = len(all)
 	count.Connections = len(connections)
 	return count
+}
+
+func (c *ProcessCount) add(at placement) {
+	c.Cluster++
+	if at.isLocal {
+		c.Local++
+	}
+}
+
+// filesAt returns Role.Files for the keys with the given indexes.
+func filesAt(keys []config.Key, indexes []int32) iter.Seq[config.Key] {
+	if len(indexes) == 0 {
+		return nil
+	}
+	return func(yield func(config.Key) bool) {
+		for _, i := range indexes {
+			if !yield(keys[i]) {
+				return
+			}
+		}
+	}
 }

@@ -102,7 +102,7 @@ func (v *view) list() error {
 		m.Empty = v.UnknownClients()
 	}
 	if len(all) > 0 {
-		m.Answer = []components.State{{Text: i18n.Fill(w.ConnectedCount, v.ClientCount(len(all), missing))}}
+		m.Answer = []components.State{{Text: i18n.Fill(w.ConnectedCount, v.ClientCount(ops.CountClients(all), missing))}}
 		m.Empty = components.Empty{Icon: "search", Title: w.NoneFound, Text: w.NoneFoundText, Href: page.PathClients, Action: w.ShowAll}
 	}
 	if behind > 0 {
@@ -156,6 +156,9 @@ func (v *view) row(c *client) views.ListRow {
 		}
 	}
 	r.Name, r.Transport = cmp.Or(c.App, r.Address), strings.Join(transports, ", ")
+	if c.Copies > 0 {
+		r.Copies = i18n.Fill(views.TextsIn(v.Words).Copies, v.Count(c.Copies))
+	}
 	for _, x := range c.Connections {
 		r.SDK = cmp.Or(r.SDK, x.SDK)
 	}

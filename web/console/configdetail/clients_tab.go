@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/process"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
@@ -46,7 +47,7 @@ func (v *view) listeners() error {
 		return err
 	}
 	m := views.Tab{
-		Head: v.head(k, v.Item(k), page.TabClients), Lacking: v.lacking(x.Rows),
+		Head: v.head(k, v.Item(k), page.TabClients), Lacking: v.lacking(x.Rows), Gone: v.gone(),
 		Filter: views.Filter{
 			Action: pathListeners, Hidden: page.KeyFields(k), Text: text, Select: "state", SelectLabel: w.State, Options: v.stateOptions(state),
 		},
@@ -155,6 +156,30 @@ func (v *view) lacking(all []clusterquery.Listening) (m views.Lacking) {
 		}
 		if canNotify(x) {
 			row.NotifyLabel = i18n.Fill(w.NotifyClient, x.Client.IP)
+		}
+		m.Rows = append(m.Rows, row)
+	}
+	return m
+}
+
+// gone lists the clients that the sentence counts as lost or disconnected since the last change.
+func (v *view) gone() (m views.Gone) {
+	now := v.status()
+	count := now.loss.Left + now.loss.Total() - now.loss.Earlier
+	if count == 0 {
+		return m
+	}
+	list := slices.SortedFunc(slices.Values(now.LostClients), func(a, b process.ID) int {
+		return cmp.Or(cmp.Compare(a.App, b.App), cmp.Compare(a.IP, b.IP))
+	})
+	m.Count = v.Count(count)
+	if more := len(list) - paging.PerPage; more > 0 {
+		list, m.More = list[:paging.PerPage], i18n.Fill(v.Words.Parts.MoreKeys, v.Count(more))
+	}
+	for _, id := range list {
+		row := views.GoneRow{Link: views.Link{Href: page.HostURL(id.IP), Name: id.IP, Detail: id.App}}
+		if slices.Contains(now.LostPollers, id) {
+			row.Reason = views.TextsIn(v.Words).StoppedPolling
 		}
 		m.Rows = append(m.Rows, row)
 	}

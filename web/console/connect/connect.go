@@ -12,6 +12,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	snippetviews "github.com/nacre-server/nacre/views/config"
 	views "github.com/nacre-server/nacre/views/connect"
@@ -109,7 +110,7 @@ func (v *view) facts(ns string) []components.Fact {
 func (v *view) connected() (text, missing string) {
 	w := views.TextsIn(v.Words)
 	clients, absent := v.Ops.Clients.Processes(v.Ctx.UserContext(), v.Caller(), "")
-	number := v.ClientCount(len(clients), absent)
+	number := v.ClientCount(ops.CountClients(clients), absent)
 	if len(clients) == 0 && len(absent) > 0 {
 		return v.Words.Clients.ClientsUnknown, v.AbsentNodes(absent)
 	}

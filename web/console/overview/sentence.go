@@ -38,7 +38,9 @@ func (v *view) totals() (n totals) {
 		a := &v.apps[i]
 		fleets, lost = append(fleets, a.Fleet), lost+a.Lost
 		for _, p := range a.Clients {
-			count(&n.clients, len(p.Configs) > 0)
+			if len(p.Configs) > 0 {
+				n.clients += p.Clients()
+			}
 			count(&n.lacking, p.LacksChange())
 		}
 		if a.Name != "" {

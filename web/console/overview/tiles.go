@@ -176,7 +176,7 @@ func (v *view) tile(a *application, othersHaveChecks bool) home.Tile {
 	case a.Vanished > 0:
 		t.Note = components.State{Kind: "wait", Text: i18n.Fill(outcome.TextsIn(v.Words).Lost, v.Count(a.Vanished))}
 	case a.Instances == 0:
-		t.Note.Text = i18n.Fill(outcome.IncidentTextsIn(v.Words).Clients, v.Count(len(a.Clients)))
+		t.Note.Text = i18n.Fill(outcome.IncidentTextsIn(v.Words).Clients, v.Count(a.ClientCount()))
 	case othersHaveChecks && !a.Checked:
 		t.Note.Text = outcome.TextsIn(v.Words).NotChecked
 	}

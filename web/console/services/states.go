@@ -24,7 +24,7 @@ func (v *view) summary(e entry) views.Summary {
 		r.Detail = strings.Trim(strings.Join(append(v.place(k), e.provider), " · "), " ·")
 	}
 	if r.Count.Text == "" && len(e.Clients) > 0 {
-		r.Count.Text = i18n.Fill(views.TextsIn(v.Words).Clients, v.Count(len(e.Clients)))
+		r.Count.Text = i18n.Fill(views.TextsIn(v.Words).Clients, v.Count(e.ClientCount()))
 	}
 	return r
 }
@@ -53,7 +53,7 @@ func (v *view) troubles(e entry) []components.State {
 	s.count(e.FailedStarts, "bad", w.FailedStarts)
 	problem := serviceview.ProblemState(v.Request, e.problems)
 	s.add(problem.Text != "", problem.Kind, problem.Text)
-	s.add(e.Vanished > 0, "wait", i18n.Fill(w.ClientsOf, v.Count(len(e.Clients)), v.Count(len(e.Clients)+e.Vanished)))
+	s.add(e.Vanished > 0, "wait", i18n.Fill(w.ClientsOf, v.Count(e.ClientCount()), v.Count(e.ClientCount()+e.Vanished)))
 	return s.list
 }
 
@@ -114,7 +114,7 @@ func (v *view) answer(e entry, f *fleet) []components.State {
 		s.add(e.Healthy > 0 && !e.Checked, "", w.NotKnown)
 	case len(e.Clients) > 0:
 		s.add(isCalm, "good", w.Connected)
-		s.add(e.Vanished == 0, "", v.sentence(i18n.Fill(w.Clients, v.Count(len(e.Clients)))))
+		s.add(e.Vanished == 0, "", v.sentence(i18n.Fill(w.Clients, v.Count(e.ClientCount()))))
 	default:
 		s.add(true, "", v.sentence(v.idleText(e, f)))
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/nacre-server/nacre/server/base/process"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
@@ -102,6 +103,9 @@ func State(r *page.Request, x *delivery.Listening) components.State {
 	}
 }
 
+// longestPollPause is the longest time between two polls of a working client. SDKs poll again at once, or some seconds after an error.
+const longestPollPause = 10 * time.Second
+
 // Reason explains why a listener is out of date. It returns "" if there is nothing to add to its State.
 func Reason(r *page.Request, x *delivery.Listening) string {
 	switch w := views.TextsIn(r.Words); {
@@ -111,6 +115,8 @@ func Reason(r *page.Request, x *delivery.Listening) string {
 		return w.Looping
 	case x.State == delivery.NeverAcked:
 		return i18n.Fill(w.NeverAcked, r.Count(x.Attempts))
+	case !x.Connected && r.Now.UnixMilli()-max(x.SinceMs, x.PushedMs, x.ListenedMs) > longestPollPause.Milliseconds():
+		return w.StoppedPolling
 	case x.Client.Transport == delivery.HTTP:
 		return w.NextPoll
 	}
