@@ -1,7 +1,7 @@
 // Keeps the activity up to date. The server renders all rows from the stored history, which is the same on all nodes.
 // Events of the WebSocket only trigger a refresh, so none can be missed.
 import { countNew, patch, patchOutcomes } from "./activity-rows.ts";
-import { isChanged } from "./page.ts";
+import { clockOf, isChanged } from "./page.ts";
 import { isPressing, released } from "./steady.ts";
 
 /** The time between refreshes in ms: while events arrive, while their outcomes are likely to change, and otherwise. */
@@ -197,11 +197,6 @@ function follow(box: HTMLElement, region: HTMLElement): void {
     if (!isPressing()) show();
     void refresh();
   }, 250);
-}
-
-/** Formats a time like the rows do: with the date unless it is today. */
-function clockOf(time: Date): string {
-  return time.toDateString() === new Date().toDateString() ? time.toLocaleTimeString("sv") : time.toLocaleString("sv");
 }
 
 function setText(element: HTMLElement, text: string): void {

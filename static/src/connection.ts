@@ -1,6 +1,6 @@
 // Shows a banner while the server doesn't respond or the page's user isn't signed in, and a message when both are back.
 // The server's response contains the reason if it isn't ready.
-import { meta, root, word } from "./page.ts";
+import { clockOf, meta, root, word } from "./page.ts";
 import { adoptToken, ownOrigin, ownerOf } from "./token.ts";
 
 const every = 4_000;
@@ -35,11 +35,12 @@ export function isConnected(): boolean {
   return state === "back";
 }
 
-/** Shows one of the body's texts in the banner, and returns the banner. */
-export function showBanner(name: string): HTMLElement {
+/** Shows one of the body's texts in the banner, and returns the banner. `value` replaces the text's placeholder. */
+export function showBanner(name: string, value = ""): HTMLElement {
   const banner = document.getElementById("connection")!;
   banner.dataset.shows = name;
-  banner.textContent = word(name);
+  const text = word(name).replace("%s", value);
+  if (banner.textContent !== text) banner.textContent = text;
   banner.hidden = false;
   return banner;
 }
@@ -48,6 +49,15 @@ export function showBanner(name: string): HTMLElement {
 export function hideBanner(name: string): void {
   const banner = document.getElementById("connection")!;
   if (banner.dataset.shows === name) banner.hidden = true;
+}
+
+/** Says why and since when the page doesn't follow the server, unless the banner has something more urgent. */
+export function showLag(lag?: { reason: "stale" | "paused"; since: Date }): void {
+  const banner = document.getElementById("connection");
+  if (!banner || !isConnected()) return;
+  const isFree = banner.hidden || banner.dataset.shows !== "proxyLimit";
+  if (lag && isFree) showBanner(lag.reason, clockOf(lag.since));
+  if (!lag) ["stale", "paused"].forEach(hideBanner);
 }
 
 function enter(next: State): void {

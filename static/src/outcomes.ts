@@ -1,9 +1,12 @@
 // Keeps the visible outcomes of changes up to date, with one request for all that are due.
+import { noteAnswer, noteAsked } from "./following.ts";
 import { root } from "./page.ts";
 import { keepFocus, released } from "./steady.ts";
 
 /** The most outcomes in one request. */
 const most = 100;
+/** The ms after which a request is given up. */
+const timeout = 30_000;
 
 const refreshed = new WeakMap<Element, number>();
 
@@ -17,14 +20,17 @@ function isDue(line: HTMLElement, now: number): boolean {
 async function refresh(): Promise<void> {
   const now = performance.now();
   const due = [...document.querySelectorAll<HTMLElement>("[data-outcome]")].filter((line) => isDue(line, now)).slice(0, most);
-  if (due.length === 0) return;
+  if (due.length === 0) return noteAnswer(document.body, "discarded");
   const ids = [...new Set(due.map((line) => line.dataset.outcome))].join();
-  const answer = await fetch(`${root}console/activity/outcomes?ids=${ids}`, { headers: { "Nacre-By-Timer": "1" } });
+  noteAsked(document.body);
+  const signal = AbortSignal.timeout(timeout);
+  const answer = await fetch(`${root}console/activity/outcomes?ids=${ids}`, { headers: { "Nacre-By-Timer": "1" }, signal });
+  noteAnswer(document.body, answer.ok ? "current" : "failed");
   const lines = document.createElement("template");
   lines.innerHTML = await answer.text();
   await released();
   for (const line of due) {
-    refreshed.set(line, now);
+    if (answer.ok) refreshed.set(line, now);
     const fresh = lines.content.querySelector<HTMLElement>(`[data-outcome="${line.dataset.outcome}"]`);
     line.classList.toggle("outdated", !fresh);
     if (!fresh) continue;
@@ -38,7 +44,7 @@ async function refresh(): Promise<void> {
 
 export function watchOutcomes(): void {
   const next = async () => {
-    if (!document.hidden) await refresh().catch(() => {}); // the page says itself that the server can't be reached
+    if (!document.hidden) await refresh().catch(() => {}); // the page says itself that no answer comes
     setTimeout(next, 1000);
   };
   void next();

@@ -15,6 +15,11 @@ export function meta(name: string): string {
   return document.querySelector<HTMLMetaElement>(`meta[name="${name}"]`)?.content ?? "";
 }
 
+/** Formats a time of day, with the date unless it is today. */
+export function clockOf(time: Date): string {
+  return time.toDateString() === new Date().toDateString() ? time.toLocaleTimeString("sv") : time.toLocaleString("sv");
+}
+
 /** Announces a text to users of screen readers. */
 export function say(text: string): void {
   const said = document.getElementById("said");
