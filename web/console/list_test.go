@@ -206,7 +206,7 @@ func TestDeleteInProductionRequiresConfirmation(t *testing.T) {
 	s.publish("p1", "g", "a", "x", "")
 	key := url.Values{"ns": {"p1"}, "group": {"g"}, "dataId": {"a"}}
 	s.reviewDeletion(key).is(200, "Type Production to confirm")
-	s.follow(s.deleteConfig(key)).is(200, "Type Production to confirm")
+	s.deleteConfig(key).is(200, "Type Production to confirm")
 	s.deleteConfig(key, "typed", "p1").is(400, "Type Production", "Nothing was changed")
 	row := url.Values{"row": {rowOf("p1", "g", "a")}, "ns": {"p1"}}
 	s.post("/console/configs/delete", row).is(200, "Delete this configuration?", "Type Production")

@@ -125,12 +125,12 @@ func (c *silentNodeCase) checkAPIs(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, path := range []string{
-		"/delivery?group=g&dataId=far.yml", "/clients", "/naming/services", "/naming/service?group=g&service=db",
+		"/delivery?group=g&dataId=far.yml", "/delivery/clients", "/naming/services", "/naming/service?group=g&service=db",
 		fmt.Sprint("/outcomes?change=", last.Last.NID),
 	} {
 		get("/nacre/v1"+path).is(200, `"unreached":[{`, c.node)
 	}
-	get("/nacre/v1/clients/java-far.yml").is(404, c.node)
+	get("/nacre/v1/delivery/clients/java-far.yml").is(404, c.node)
 }
 
 func (c *silentNodeCase) checkCommands(t *testing.T) {
