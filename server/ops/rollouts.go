@@ -112,6 +112,8 @@ type RolloutPreview struct {
 	rollout.Groups
 	StepSizes []int
 	Sees      []rollout.Coverage
+	// Missing names the nodes that did not respond. Their clients are in no group and no step.
+	Missing []string
 }
 
 // Preview describes a rollout of at least one configuration that starts now, or returns why it can't start. Shared is set
@@ -138,7 +140,7 @@ func (o Rollouts) Preview(ctx context.Context, c Caller, keys []config.Key, plan
 		p.Shared = observation.Connections - len(observation.Clients)
 		return p, err
 	}
-	return RolloutPreview{begun.Groups, begun.StepSizes(), begun.Last().Facts().Sees}, nil
+	return RolloutPreview{begun.Groups, begun.StepSizes(), begun.Last().Facts().Sees, observation.Missing}, nil
 }
 
 // lapsed returns a Denied fault if those who started or approved a rollout could no longer do so.

@@ -167,11 +167,12 @@ func (l ServiceList) ClientSummary(id string) (naming.ClientSummary, bool) {
 	return naming.ClientSummary{}, false
 }
 
-// Client returns a client of any node with its instances and subscriptions, or false if it is not in the list.
-func (l ServiceList) Client(ctx context.Context, id string) (naming.ClientState, bool) {
-	c, known := l.d.Nodes.ServicesOf(ctx, id)
+// Client returns a client of any node with its instances and subscriptions, or false if it is not in the list. It also
+// returns the nodes that may know more about the client, but did not respond.
+func (l ServiceList) Client(ctx context.Context, id string) (naming.ClientState, bool, []clusterquery.MissingNode) {
+	c, known, missing := l.d.Nodes.ServicesOf(ctx, id)
 	if c, visible := c.Only(l.readable("", nil)); known && visible {
-		return c, true
+		return c, true, missing
 	}
-	return naming.ClientState{}, false
+	return naming.ClientState{}, false, missing
 }

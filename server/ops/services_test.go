@@ -78,7 +78,7 @@ func TestServiceListHasOnlyReadableServices(t *testing.T) {
 		}
 		_, service := list.Service(closedService)
 		_, summary := list.ClientSummary("closed")
-		_, client := list.Client(t.Context(), "closed")
+		_, client, _ := list.Client(t.Context(), "closed")
 		if all := want == 2; service != all || summary != all || client != all {
 			t.Errorf("%s finds the closed service: %t, and its client: %t, %t", user, service, summary, client)
 		}

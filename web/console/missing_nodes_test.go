@@ -131,6 +131,7 @@ func (c *silentNodeCase) checkAPIs(t *testing.T) {
 		get("/nacre/v1"+path).is(200, `"unreached":[{`, c.node)
 	}
 	get("/nacre/v1/delivery/clients/java-far.yml").is(404, c.node)
+	get("/nacre/v1/naming/clients/java-far.yml").is(404, c.node)
 }
 
 func (c *silentNodeCase) checkCommands(t *testing.T) {

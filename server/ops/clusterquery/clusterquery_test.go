@@ -250,11 +250,11 @@ func TestClientServicesAreVisibleFromAllNodes(t *testing.T) {
 				t.Errorf("node %d counts %d subscribers", i, s.Subscribers)
 			}
 		}
-		c, ok := n.ServicesOf(t.Context(), "shop")
+		c, ok, _ := n.ServicesOf(t.Context(), "shop")
 		if !ok || len(c.Published) != 1 || c.Published[0].Instances[0].Port != 80 || len(c.Subscribed) != 2 || c.Subscribed[1].Key.Name != "b" {
 			t.Errorf("node %d knows %+v, %v", i, c, ok)
 		}
-		if _, ok := n.ServicesOf(t.Context(), "nobody"); ok {
+		if _, ok, _ := n.ServicesOf(t.Context(), "nobody"); ok {
 			t.Errorf("node %d knows nobody", i)
 		}
 		notes := n.DiagnoseInstances(t.Context(), k, id)[0].Notes
@@ -263,7 +263,7 @@ func TestClientServicesAreVisibleFromAllNodes(t *testing.T) {
 		}
 	}
 	w.set(w.cut, "id1", true)
-	if _, ok := nodes[0].ServicesOf(t.Context(), "shop"); ok {
+	if _, ok, _ := nodes[0].ServicesOf(t.Context(), "shop"); ok {
 		t.Error("a client of a node that can't be reached is known")
 	}
 	if _, ok, missing := nodes[0].Client(t.Context(), "", "shop"); ok || len(missing) != 1 || missing[0].Name != "node1" {

@@ -132,18 +132,19 @@ type ownedClient struct {
 
 // ServicesOf returns a client with everything that it has registered and subscribed to, wherever it is
 // connected. It asks the node that owns the client, because nodes don't replicate subscriptions. It returns
-// false if the client doesn't exist.
-func (n *Nodes) ServicesOf(ctx context.Context, id string) (naming.ClientState, bool) {
+// false if the client doesn't exist. If no node has reported the client, it also returns the nodes that did not respond.
+func (n *Nodes) ServicesOf(ctx context.Context, id string) (_ naming.ClientState, found bool, missing []MissingNode) {
 	c, ok := n.cfg.Naming.Queries.ClientOf(id)
 	if n.SingleNode() || ok && (c.Node == n.LocalMember().ID || c.Kind == naming.PersistentClient) {
-		return c, ok
+		return c, ok, nil
 	}
-	for _, a := range Ask(ctx, &n.Fanout, &n.ownedClient, id) {
+	answers := Ask(ctx, &n.Fanout, &n.ownedClient, id)
+	for _, a := range answers {
 		if a.Err == nil && !a.Local && a.Value.Found {
-			return a.Value.State, true
+			return a.Value.State, true, nil
 		}
 	}
-	return c, ok
+	return c, ok, absent(answers)
 }
 
 func (n *Nodes) localOwnedClient(_ context.Context, id string) (ownedClient, error) {

@@ -70,7 +70,8 @@ func (v View) Client(ctx context.Context, node, id string) (c ClientDetails, fou
 	if len(c.Keys) > 0 {
 		return c, true, gone
 	}
-	services, known := v.nodes.ServicesOf(ctx, id)
+	services, known, missing := v.nodes.ServicesOf(ctx, id)
+	gone = JoinMissing(gone, missing)
 	if known && len(services.Published)+len(services.Subscribed) > 0 {
 		_, found = services.Only(v.access.ReadableServices(""))
 		return c, found, gone

@@ -119,7 +119,8 @@ func (h *NamingHandlers) client(c *fiber.Ctx, p *Params) (client naming.ClientSt
 	if err != nil {
 		return client, err
 	}
-	client, ok := list.Client(Context(c), id)
+	client, ok, missing := list.Client(Context(c), id)
+	WarnOfMissing(c, missing)
 	if !ok {
 		return client, Refuse(fiber.StatusNotFound, ResourceNotFound, "clientId [ "+id+" ] not exist")
 	}

@@ -193,12 +193,8 @@ func (a *api) client(ctx *fiber.Ctx, in *clientIn) (*clientDetail, error) {
 	}
 	c, ok, missing := visible.Client(nacos.Context(ctx), in.Node, in.ID)
 	nacos.WarnOfMissing(ctx, missing)
-	if !ok && len(missing) > 0 {
-		return nil, fault.New(fault.NotFound, "client %s not found; it may be connected to %s, which did not respond",
-			in.ID, clusterquery.NamesOf(missing))
-	}
 	if !ok {
-		return nil, fault.New(fault.NotFound, "client %s not found", in.ID)
+		return nil, noClient(in.ID, missing)
 	}
 	list := c.Keys
 	rows := nacos.PageOfList(list, in.Page, in.Size)
@@ -208,6 +204,15 @@ func (a *api) client(ctx *fiber.Ctx, in *clientIn) (*clientDetail, error) {
 		out.Rows[i] = listeningOf(&rows[i], now)
 	}
 	return out, nil
+}
+
+// noClient is the error for a client that none of the responding nodes has.
+func noClient(id string, missing []clusterquery.MissingNode) error {
+	if len(missing) > 0 {
+		return fault.New(fault.NotFound, "client %s not found; it may be connected to %s, which did not respond",
+			id, clusterquery.NamesOf(missing))
+	}
+	return fault.New(fault.NotFound, "client %s not found", id)
 }
 
 type deliverySummaryIn struct{}

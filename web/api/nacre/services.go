@@ -388,9 +388,10 @@ func (a servicesAPI) namingClient(c *fiber.Ctx, in *namingClientIn) (*namingClie
 	if err != nil {
 		return nil, err
 	}
-	s, ok := list.Client(nacos.Context(c), in.ID)
+	s, ok, missing := list.Client(nacos.Context(c), in.ID)
+	nacos.WarnOfMissing(c, missing)
 	if !ok {
-		return nil, fault.New(fault.NotFound, "client %s not found", in.ID)
+		return nil, noClient(in.ID, missing)
 	}
 	out := &namingClientDetail{
 		namingClient: namingClientOf(&s.Client), Publishes: make([]publishedRow, len(s.Published)), Subscribes: make([]subscribedRow, len(s.Subscribed)),

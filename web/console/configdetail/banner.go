@@ -84,8 +84,28 @@ func (v *view) banner(it *ops.Item, s *ops.CanaryStatus) views.Banner {
 	}
 	if v.canWrite() {
 		v.addActions(&m, it, g, s)
+		v.withdrawCounts(&m, it, s)
 	}
 	return m
+}
+
+// withdrawCounts takes the numbers of clients out of a canary's dialogs while a node doesn't respond, and names the node instead.
+func (v *view) withdrawCounts(m *views.Banner, it *ops.Item, s *ops.CanaryStatus) {
+	w, absent := &publish.TextsIn(v.Words).Uncounted, v.AbsentNodes(v.status().Missing)
+	if absent == "" {
+		return
+	}
+	m.Stop.Text, m.Stop.Note = w.Stop, absent
+	if it.Formal == nil {
+		m.Stop.Text = w.StopOnly
+	}
+	if m.Promote == nil {
+		return
+	}
+	m.Promote.Text, m.Promote.Note = w.Promote, absent
+	if s.Rollout != nil {
+		m.Promote.Text = w.Finish
+	}
 }
 
 func (v *view) addRollout(m *views.Banner, r *guarded.Record) {

@@ -62,7 +62,8 @@ func FindProgram(r *page.Request, node, id string) (*Program, []clusterquery.Mis
 func findConnection(r *page.Request, node, id string) (c connection, found bool, missing []clusterquery.MissingNode) {
 	ctx := r.Ctx.UserContext()
 	listener, listens, missing := r.Ops.Clients.Visible(r.Caller()).Client(ctx, node, id)
-	c.registry, found = r.Ops.Services.Visible(r.Caller()).Client(ctx, id)
+	registry, found, silent := r.Ops.Services.Visible(r.Caller()).Client(ctx, id)
+	c.registry, missing = registry, clusterquery.JoinMissing(missing, silent)
 	switch {
 	case found && (!listens || c.registry.Kind != naming.GRPCClient):
 		c.ClientInfo, c.ip, c.node = Registered(r, &c.registry.Client), c.registry.IP, c.registry.Node

@@ -75,6 +75,9 @@ func Preview(r *page.Request, m *publish.Guarded, keys []config.Key, plan *guard
 	case err != nil:
 		m.Note = r.ErrorText(err)
 	default:
+		if len(groups.Missing) > 0 { // the steps show their percentages instead of numbers that are too low
+			groups.StepSizes = nil
+		}
 		addSizes(r, m, plan, groups.StepSizes)
 		m.Required = when(r.Ops.Namespaces.Access(r.Caller(), keys[0].Namespace).RequireRollout, publish.EvidenceTextsIn(r.Words).Required)
 		m.Coverage = publish.DecisionTextsIn(r.Words).Unchecked
@@ -82,9 +85,12 @@ func Preview(r *page.Request, m *publish.Guarded, keys []config.Key, plan *guard
 			m.Coverage = Coverage(r, groups.Checked(), len(groups.Canary))
 		}
 		m.Sees = DescribeCoverage(r, groups.Sees)
-		if groups.Shared > 0 {
+		switch {
+		case len(groups.Missing) > 0:
+			m.Note = i18n.Fill(w.Silent, strings.Join(groups.Missing, ", "))
+		case groups.Shared > 0:
 			m.Note = i18n.Fill(w.Shared, r.Count(groups.Shared))
-		} else if len(groups.Control) == 0 {
+		case len(groups.Control) == 0:
 			m.Note = w.AllAtOnce
 		}
 	}
