@@ -26,9 +26,7 @@ test("a page says that it is out of date while its refreshes hang, or return ano
   const banner = page.locator("#connection");
   const address = (await page.locator("#now").getAttribute("hx-get"))!;
   const isRefresh = (url: URL) => url.href === new URL(address, server.url).href;
-  const { promise: hanging, resolve: hang } = Promise.withResolvers<Route>();
-  await page.route(isRefresh, hang);
-  const route = await hanging;
+  const route = await new Promise<Route>((hang) => void page.route(isRefresh, hang));
   await page.clock.fastForward(11_000);
   await expect(banner).toContainText("This page may be out of date");
   await page.unroute(isRefresh);

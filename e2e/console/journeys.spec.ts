@@ -269,12 +269,13 @@ test("by keyboard alone: twelve tasks, each answered at once", async ({ browser,
 
 test("confirmations and menus move the focus before the next key arrives", async ({ page }) => {
   await server.publish("focus.yaml", "a: 1\n", { type: "yaml" });
+  const canary = new URLSearchParams({ dataId: "focus.yaml", group: "DEFAULT_GROUP", content: "a: 2\n" });
+  await fetch(`${server.url}/nacos/v1/cs/configs`, { method: "POST", headers: { betaIps: "127.0.0.9" }, body: canary });
   await page.goto(configPath("focus.yaml"));
   await keysBound(page);
-  await page.getByLabel("More actions").click();
   const clicks = [
-    ["details.sure > summary", "details.sure[open] [data-dismiss]"],
-    ["details.sure [data-dismiss]", "details.sure:not([open]) > summary"],
+    ["details.sure[id^=stop-] > summary", "details.sure[open] [data-dismiss]"],
+    ["details.sure[open] [data-dismiss]", "details.sure:not([open]) > summary"],
     ["details.switcher > summary", "details.switcher[open] input"],
   ] as const;
   for (const [clicked, focused] of clicks) {
