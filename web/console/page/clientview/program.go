@@ -123,7 +123,7 @@ func (p *Program) PossibleInstances() (list views.Links) {
 	}
 	for _, x := range p.Others[:min(len(p.Others), maxLinks)] {
 		if p.App == "" || x.Application == p.App {
-			c, _ := p.r.Ops.Services.Visible(p.r.Caller()).Client(p.r.Ctx.UserContext(), x.ID)
+			c, _, _ := p.r.Ops.Services.Visible(p.r.Caller()).Client(p.r.Ctx.UserContext(), x.ID) // every node knows the instances
 			p.addInstances(&list, c.Published)
 		}
 	}
