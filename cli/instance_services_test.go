@@ -135,6 +135,23 @@ func TestInstanceCommandDoesNotNameUnreadableServices(t *testing.T) {
 	}
 }
 
+func TestInstanceCommandNamesTheSecondPortOfAProcess(t *testing.T) {
+	t.Parallel()
+	server := servertest.Start(t)
+	dubbo := naming.Instance{IP: "127.0.0.7", Port: 80, Weight: 1, Healthy: true, Enabled: true}
+	triple := dubbo
+	triple.Port = 81
+	k := naming.Key{Namespace: "public", Group: "g", Name: "a"}
+	if err := server.Naming().Open(naming.Client{ID: "1"}, nil).RegisterBatch(k, []naming.Instance{dubbo, triple}); err != nil {
+		t.Fatal(err)
+	}
+	s := clitest.NewShell(t, server.URL)
+	printed(s, 0, "instance offline g/a 127.0.0.7:80 --caller-cache 0s", "also gets calls at port 81")
+	if out := printed(s, 0, "instance offline g/a 127.0.0.7 --caller-cache 0s"); strings.Contains(out, "gets calls") {
+		t.Errorf("the command for both ports printed %q, want no warning about calls", out)
+	}
+}
+
 func TestOverrideAndDrainAnswersNameOtherServices(t *testing.T) {
 	t.Parallel()
 	server := servertest.Start(t)

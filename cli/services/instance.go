@@ -72,6 +72,11 @@ func (c *InstanceCmd) Run(env *command.Env, server *client.Client) error {
 		if !i.Enabled {
 			offlineFor[n] = time.Duration(answer.OfflineForMs) * time.Millisecond
 		}
+		for _, port := range answer.OtherServices.Ports {
+			if !slices.ContainsFunc(found, func(other instance) bool { return other.Port == port }) {
+				server.Warn(fmt.Sprintf("the process at %s also gets calls at port %d; don't stop it yet", i.address(), port))
+			}
+		}
 		if isFirstAtPort := n == 0 || i.Port != found[n-1].Port; isFirstAtPort {
 			commands = append(commands, answer.OtherServices.Advice...)
 		}
@@ -96,7 +101,10 @@ func (c *InstanceCmd) Run(env *command.Env, server *client.Client) error {
 // changed is the server's answer to the change of an instance in one service.
 type changed struct {
 	OfflineForMs  int64
-	OtherServices struct{ Advice []advice.Command }
+	OtherServices struct {
+		Advice []advice.Command
+		Ports  []int
+	}
 }
 
 // explain returns the error for an instance that couldn't be changed, after `done` of `all` were.

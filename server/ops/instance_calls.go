@@ -22,13 +22,9 @@ type Calls struct {
 // CallsAt returns the state of the calls to the process at a port of a host or, for the port 0, to the whole host. A process can register
 // many services, so those that the caller may not read count, too.
 func (s Services) CallsAt(c Caller, ip string, port int) Calls {
-	instances := s.Visible(Caller{d: s.d, mode: system}).instancesOn(ip, nil)
-	if port != 0 {
-		instances = ofProcessAt(instances, port)
-	}
 	var calls Calls
 	var isVisible, lacksOverride bool
-	for _, i := range instances {
+	for _, i := range s.calledAt(ip, port) {
 		if !i.IsLeaving() {
 			calls.OpenPorts = append(calls.OpenPorts, i.Port)
 		}
@@ -46,6 +42,15 @@ func (s Services) CallsAt(c Caller, ip string, port int) Calls {
 		return Calls{OpenPorts: slices.Compact(slices.Sorted(slices.Values(calls.OpenPorts)))}
 	}
 	return Calls{Ending: true, Left: calls.Left}
+}
+
+// calledAt returns the instances of the process at a port or, for the port 0, of the whole host, regardless of permissions.
+func (s Services) calledAt(ip string, port int) []*AppInstance {
+	instances := s.Visible(Caller{d: s.d, mode: system}).instancesOn(ip, nil)
+	if port == 0 {
+		return instances
+	}
+	return ofProcessAt(instances, port)
 }
 
 // ofProcessAt returns those instances of a host that have a port, and those that the same connections have registered with other ports.
@@ -74,14 +79,13 @@ func (s Services) CallsLeft(o *naming.Override) time.Duration {
 	return max(0, apitypes.CallerCache-s.offlineFor(o))
 }
 
-// OfflineFor returns the time since an operator last took a service offline at a port of a host or, for the port 0, at any of its
-// ports. It returns 0 if none is offline. Commands need it instead of CallsLeft, because their users can give another cache time.
+// OfflineFor returns the time since an operator last took a service offline in the process at a port of a host or, for the port 0, on the
+// whole host. It returns 0 if none is offline. Commands need it instead of CallsLeft, because their users can give another cache time.
 func (s Services) OfflineFor(ip string, port int) time.Duration {
 	var times []time.Duration
-	for _, i := range s.Visible(Caller{d: s.d, mode: system}).instancesOn(ip, nil) {
+	for _, i := range s.calledAt(ip, port) {
 		for n := range i.Services {
-			r := &i.Services[n]
-			if isAtPort := port == 0 || r.Port == port; isAtPort && !r.Enabled && r.IsKeptOffline() {
+			if r := &i.Services[n]; !r.Enabled && r.IsKeptOffline() {
 				times = append(times, s.offlineFor(r.Override))
 			}
 		}

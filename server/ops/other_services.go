@@ -25,10 +25,13 @@ type OtherServices struct {
 	HasHidden bool
 	// Commands take the Services offline or online, too. There is no command for a weight.
 	Commands []advice.Command
+	// OpenPorts lists the other ports at which the process of a leaving instance is online. No warning names them, because the same
+	// command may change them next.
+	OpenPorts []int
 }
 
 // OtherServices compares an instance's other services with the service k, and adds a warning about those that differ to the response.
-// It returns nil if there is nothing to warn of.
+// It returns nil if there is nothing to report.
 func (s Services) OtherServices(c Caller, k naming.Key, id naming.InstanceID, what Compared) *OtherServices {
 	if what == (Compared{}) {
 		return nil
@@ -70,7 +73,10 @@ func (s Services) OtherServices(c Caller, k naming.Key, id naming.InstanceID, wh
 	if i.HasHidden {
 		c.warn("%s also has services that you may not read; they were not changed, and may still get calls", i.Address())
 	}
-	if len(others.Services) == 0 && !i.HasHidden {
+	if what.State && isLeaving && i.Port != 0 {
+		others.OpenPorts = slices.DeleteFunc(s.CallsAt(c, i.IP, i.Port).OpenPorts, func(port int) bool { return port == i.Port })
+	}
+	if len(others.Services)+len(others.OpenPorts) == 0 && !i.HasHidden {
 		return nil
 	}
 	return others
@@ -126,7 +132,7 @@ func (s Services) onlineCommands(c Caller, i *AppInstance, offline []Registratio
 
 // isWholeHost reports whether the caller can change an instance with a command for its host, and that changes nothing else.
 func (s Services) isWholeHost(c Caller, i *AppInstance) bool {
-	return s.MayChange(c, i) && len(s.Visible(Caller{d: s.d, mode: system}).instancesOn(i.IP, nil)) == 1
+	return s.MayChange(c, i) && len(s.calledAt(i.IP, 0)) == 1
 }
 
 func instanceCommands(state string, list []Registration, flags ...string) (commands []advice.Command) {

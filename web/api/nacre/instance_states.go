@@ -27,6 +27,7 @@ type otherServicesBody struct {
 	Services []otherServiceRow `json:"services" doc:"those that are still online, are still offline, or keep another weight"`
 	Hidden   bool              `json:"hidden" doc:"whether the instance also has services that you may not read"`
 	Advice   []advice.Command  `json:"advice" doc:"commands that take the services offline or online, too"`
+	Ports    []int             `json:"ports,omitempty" doc:"other ports at which the process of a drained or offline instance still gets calls"`
 }
 
 type otherServiceRow struct {
@@ -48,7 +49,9 @@ func (a servicesAPI) withOtherServices(c *fiber.Ctx, k naming.Key, row *override
 	if others == nil {
 		return row
 	}
-	body := &otherServicesBody{Services: []otherServiceRow{}, Hidden: others.HasHidden, Advice: append([]advice.Command{}, others.Commands...)}
+	body := &otherServicesBody{
+		Services: []otherServiceRow{}, Hidden: others.HasHidden, Advice: append([]advice.Command{}, others.Commands...), Ports: others.OpenPorts,
+	}
 	for _, r := range others.Services {
 		body.Services = append(body.Services, otherServiceRow{r.Key.Group, r.Key.Name, r.Cluster, r.Enabled, r.IsDraining(), r.Weight})
 	}

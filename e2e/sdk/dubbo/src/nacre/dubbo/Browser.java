@@ -110,7 +110,8 @@ final class Browser {
         Map<String, String> enclosing = null;
         for (MatchResult tag : TAG.matcher(html).results().toList()) {
             Map<String, String> attributes = new HashMap<>();
-            ATTRIBUTE.matcher(tag.group(2)).results().forEach(a -> attributes.put(a.group(1), a.group(2) == null ? "" : unescape(a.group(2))));
+            ATTRIBUTE.matcher(tag.group(2)).results()
+                    .forEach(a -> attributes.put(a.group(1), a.group(2) == null ? "" : unescape(a.group(2))));
             switch (tag.group(1)) {
                 case "form" -> {
                     String id = attributes.getOrDefault("id", "#" + tag.start());
