@@ -28,8 +28,9 @@ func serviceWrites() area {
 	return area{
 		actions: append(instanceActions(), serviceActions()...),
 		notPlayed: map[string]string{
-			"DELETE /naming/hold":             "a hold begins only after heartbeats have timed out, and ending it stores nothing",
-			"form /console/services/end-hold": "a hold begins only after heartbeats have timed out, and ending it stores nothing",
+			"DELETE /naming/hold":                   "a hold begins only after heartbeats have timed out, and ending it stores nothing",
+			"form /console/service/instances/drain": "it only asks for the durations of a drain",
+			"form /console/services/end-hold":       "a hold begins only after heartbeats have timed out, and ending it stores nothing",
 		},
 	}
 }
@@ -162,6 +163,9 @@ const (
 
 // listButton is the button in the first row on the application's page.
 func listButton(do string) door {
+	if do == "online" {
+		return door{page: shopPage, steps: []step{{form: "/console/instance/reset", with: "do=" + do}}}
+	}
 	return door{page: shopPage, steps: []step{{form: instancesForm, with: "do=" + do}}, unguarded: listIsLive}
 }
 

@@ -86,6 +86,7 @@ test("a user with two namespaces rolls back a change, copies a key and takes an 
 
     await page.getByRole("link", { name: "Apps & services", exact: true }).click();
     await page.getByRole("row", { name: /^cart / }).getByRole("link", { name: "cart", exact: true }).click();
+    await page.getByLabel("Actions for 127.0.0.1:8080").click();
     await page.getByRole("button", { name: "Take offline: 127.0.0.1:8080" }).click();
     await expect(page.locator("#live")).toContainText("Offline");
     const list = await fetch(`${server.url}/nacos/v1/ns/instance/list?namespaceId=shop-live&serviceName=cart`);

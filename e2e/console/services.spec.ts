@@ -1,6 +1,6 @@
 // Tests services and their instances. Instances are registered through the v1 API.
 import type { Page } from "@playwright/test";
-import { accessible, expect, goByKey, keysBound, measured, refreshWasDue, Server, testOn, within } from "./fixture.ts";
+import { accessible, expect, goByKey, keysBound, measured, Server, testOn, within } from "./fixture.ts";
 import { noHeartbeats } from "./server.ts";
 
 const server = new Server();
@@ -15,6 +15,12 @@ async function register(serviceName: string, ip: string, more: Record<string, st
 }
 
 const more = (p: Page) => p.locator("main .head .menu > summary").click();
+
+/** Selects an action in the menu of an instance's row. */
+async function choose(p: Page, action: string, address: string): Promise<void> {
+  await p.getByLabel(`Actions for ${address}`).click();
+  await p.getByRole("button", { name: `${action}: ${address}` }).click();
+}
 
 /** Returns the instance addresses that a client would discover. */
 async function found(serviceName: string): Promise<string[]> {
@@ -36,7 +42,7 @@ test("an instance that is taken offline is not found any more and stays so throu
   await register("orders", "10.0.0.2", { clusterName: "HZ" });
   await p.goto(page("orders"));
   const from = Date.now();
-  await p.getByRole("button", { name: "Take offline: 10.0.0.1:8080" }).click();
+  await choose(p, "Take offline", "10.0.0.1:8080");
   await expect.poll(() => found("orders"), { intervals: [50] }).toEqual(["10.0.0.2"]);
   measured("from the click on Take offline until no client finds the instance", Date.now() - from, 1_000);
   const undo = p.getByRole("button", { name: "Undo" });
@@ -47,24 +53,38 @@ test("an instance that is taken offline is not found any more and stays so throu
   expect(await found("orders")).toEqual(["10.0.0.2"]);
   await expect(p.locator("main")).toContainText("Offline · nacos");
   await undo.click();
-  await expect(p.getByRole("button", { name: "Take offline: 10.0.0.1:8080" })).toBeVisible();
+  await expect(p.locator("#answer")).toContainText("2 instances online.");
   expect(await found("orders")).toEqual(["10.0.0.1", "10.0.0.2"]);
   await accessible(p);
 });
 
-test("rows that are chosen stay so while the page is kept up to date, and are drained together", async ({ page: p }) => {
-  await register("drained", "10.0.0.1");
-  await register("drained", "10.0.0.2");
+test("rows stay current while some are ticked and a menu is open, and the ticked ones are drained together", async ({ page: p }) => {
+  for (const ip of ["10.0.0.2", "10.0.0.3", "10.0.0.4"]) await register("drained", ip);
   await p.goto(page("drained"));
-  await p.getByRole("checkbox", { name: "Select 10.0.0.1:8080" }).check();
-  await p.getByRole("checkbox", { name: "Select 10.0.0.2:8080" }).check();
-  await register("drained", "10.0.0.3");
-  await refreshWasDue(p.getByRole("checkbox", { name: "Select 10.0.0.1:8080" }));
+  await keysBound(p);
+  for (const n of [2, 3, 4]) await p.getByRole("checkbox", { name: `Select 10.0.0.${n}:8080` }).check();
+  await p.getByLabel("Actions for 10.0.0.3:8080").press("Enter");
+  await p.keyboard.press("Tab");
+  await register("drained", "10.0.0.1");
+  await register("drained", "10.0.0.3", { healthy: "false" }); // its row moves to the top
+  await fetch(`${server.url}/nacos/v1/ns/instance?serviceName=drained&ip=10.0.0.4&port=8080`, { method: "DELETE" });
+  await expect(p.locator(".fleet tbody th")).toHaveText(["10.0.0.3:8080", "10.0.0.1:8080", "10.0.0.2:8080"]);
+  await expect(p.getByRole("button", { name: "Drain: 10.0.0.3:8080" })).toBeFocused();
   await expect(p.locator(".bulk")).toContainText("2 selected");
-  await p.getByLabel("Ramp down over (seconds)").fill("1");
-  await p.locator(".bulk").getByRole("button", { name: "Drain" }).click();
-  await expect.poll(() => found("drained")).toEqual(["10.0.0.3"]);
+  await p.keyboard.press("Escape");
+
+  await p.locator(".bulk").getByRole("button", { name: "Drain…" }).click({ delay: 120 });
+  const dialog = p.getByRole("dialog", { name: "Drain 2 instances" });
+  await expect(dialog.getByRole("listitem")).toHaveText(["10.0.0.3:8080", "10.0.0.2:8080"]);
+  await expect(dialog).toContainText("1 other instance keeps serving.");
+  await accessible(p);
+  await dialog.getByLabel("Ramp down over (seconds)").fill("0");
+  await dialog.getByLabel("Grace period (seconds)").fill("0");
+  await p.keyboard.press("Enter");
+  await expect.poll(() => found("drained")).toEqual(["10.0.0.1"]);
   await expect(p.locator("#live")).toContainText("Drained · nacos");
+  await p.getByRole("button", { name: "Bring online: 10.0.0.2:8080" }).click({ delay: 120 });
+  await expect(p.getByLabel("Actions for 10.0.0.2:8080")).toBeFocused();
 });
 
 test("what is done with chosen rows, and to take it back, keeps the filter that was typed", async ({ page: p }) => {
@@ -259,17 +279,17 @@ test("taking the last instance of a production service offline is confirmed in a
   await server.addNamespace("prod", "Production");
   for (const ip of ["10.0.0.1", "10.0.0.2"]) await register("payments", ip, { namespaceId: "prod" });
   await p.goto(page("payments").replace("ns=public", "ns=prod"));
-  await p.getByRole("button", { name: "Take offline: 10.0.0.1:8080" }).click();
+  await choose(p, "Take offline", "10.0.0.1:8080");
   await expect(p.locator("#toasts")).toContainText("1 other instance");
   await keysBound(p); // without scripts, the confirmation is a page
 
-  await p.getByRole("button", { name: "Take offline: 10.0.0.2:8080" }).click();
+  await choose(p, "Take offline", "10.0.0.2:8080");
   const dialog = p.getByRole("dialog", { name: /10\.0\.0\.2:8080/ });
   await expect(dialog).toBeVisible();
   await accessible(p);
   await dialog.getByRole("button", { name: "Take offline in Production" }).click();
   await expect(p.locator("#toasts")).toContainText("10.0.0.2:8080");
-  await expect(p.getByRole("button", { name: /^Take offline: / })).toHaveCount(0);
+  await expect(p.locator("#answer")).toContainText("2 instances offline.");
 
   // The dialog of a drain asks, too.
   await p.getByRole("button", { name: "Bring online: 10.0.0.1:8080" }).click();

@@ -70,7 +70,7 @@ test("open a starred application and its file", async ({ page }) => {
   await accessible(page);
   await task(page, 2, [
     () => page.getByRole("region", { name: "Starred" }).getByRole("link", { name: "billing" }).click(),
-    () => page.getByRole("link", { name: "rates.yml, Production" }).click(),
+    () => page.getByRole("link", { name: "rates.yml", exact: true }).click(),
   ]);
   await expect(page.getByRole("heading", { level: 1 })).toHaveText("rates.yml");
   await task(page, 2, [() => page.keyboard.press("Control+k"), () => page.keyboard.press("Enter")], "");

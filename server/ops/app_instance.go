@@ -167,7 +167,7 @@ func (i *AppInstance) NoContact() (longest time.Duration) {
 
 // IsLeaving reports whether all services of the instance are offline or draining, whatever their health.
 func (i *AppInstance) IsLeaving() bool {
-	return !slices.ContainsFunc(i.Services, func(r Registration) bool { return r.Enabled && !r.IsDraining() })
+	return !slices.ContainsFunc(i.Services, func(r Registration) bool { return !r.IsLeaving() })
 }
 
 // Version is the InstanceOptions.Shown for a change of all services of the instance.
@@ -189,8 +189,7 @@ type InstanceCounts struct {
 
 // CountInstances counts the instances in some lists. One that is in several lists counts once.
 func CountInstances(lists ...[]*AppInstance) InstanceCounts {
-	var in [InstanceFailing + 1]int
-	var total int
+	var in stateCounts
 	type name struct {
 		key naming.Key
 		id  naming.InstanceID
@@ -206,8 +205,18 @@ func CountInstances(lists ...[]*AppInstance) InstanceCounts {
 				isCounted[first] = true
 			}
 			in[i.State]++
-			total++
 		}
+	}
+	return in.sum()
+}
+
+// stateCounts has the number of instances in each InstanceState.
+type stateCounts [InstanceFailing + 1]int
+
+func (in *stateCounts) sum() InstanceCounts {
+	var total int
+	for _, n := range in {
+		total += n
 	}
 	return InstanceCounts{
 		Instances: total - in[InstanceOffline], Offline: in[InstanceOffline],

@@ -22,9 +22,44 @@ type Calls struct {
 // CallsAt returns the state of the calls to the process at a port of a host or, for the port 0, to the whole host. A process can register
 // many services, so those that the caller may not read count, too.
 func (s Services) CallsAt(c Caller, ip string, port int) Calls {
+	return s.callsTo(c, s.calledAt(ip, port))
+}
+
+// CallsOfOffline is CallsAt for each instance of a list that is offline. It reads the services only once.
+func (s Services) CallsOfOffline(c Caller, list []*AppInstance) map[*AppInstance]Calls {
+	hosts := make(map[string][]Registration)
+	for _, i := range list {
+		if i.State == InstanceOffline {
+			hosts[i.IP] = nil
+		}
+	}
+	if len(hosts) == 0 {
+		return nil
+	}
+	var listed []naming.Listing
+	s.d.Naming.Queries.Each(func(k naming.Key) bool {
+		listed = s.d.Naming.Queries.AppendListings(listed[:0], k, "")
+		for n := range listed {
+			if others, isWanted := hosts[listed[n].IP]; isWanted {
+				hosts[listed[n].IP] = append(others, Registration{Key: k, Listing: listed[n]})
+			}
+		}
+		return true
+	})
+	all, calls := s.Visible(Caller{d: s.d, mode: system}), make(map[*AppInstance]Calls)
+	for _, i := range list {
+		if i.State == InstanceOffline && i.Port != 0 { // nothing can call the port 0
+			calls[i] = s.callsTo(c, ofProcessAt(all.combine(hosts[i.IP]), i.Port))
+		}
+	}
+	return calls
+}
+
+// callsTo is CallsAt for the instances of a process or a host.
+func (s Services) callsTo(c Caller, instances []*AppInstance) Calls {
 	var calls Calls
 	var isVisible, lacksOverride bool
-	for _, i := range s.calledAt(ip, port) {
+	for _, i := range instances {
 		if !i.IsLeaving() {
 			calls.OpenPorts = append(calls.OpenPorts, i.Port)
 		}

@@ -24,6 +24,9 @@ type Process struct {
 	// Connections has at least one entry. Those with the most configurations come first.
 	Connections []*clusterquery.Connection
 	clusterquery.Usage
+	// Repeated has the subscriptions that Configs leaves out, because another connection subscribes to the same configuration. That
+	// happens if several copies of an application run on one host.
+	Repeated []clusterquery.ConfigUse
 	// Copies is the number of clients that share this address and application, if there are several. Otherwise it is 0.
 	Copies int
 }
@@ -106,8 +109,10 @@ func (p *Process) add(c *clusterquery.Connection, u clusterquery.Usage) {
 		if i := slices.IndexFunc(p.Configs, func(y clusterquery.ConfigUse) bool { return y.Key == x.Key }); i < 0 {
 			p.Configs = append(slices.Clip(p.Configs), x)
 		} else if x.State != delivery.InSync {
-			p.Configs = slices.Clone(p.Configs)
+			p.Repeated, p.Configs = append(p.Repeated, p.Configs[i]), slices.Clone(p.Configs)
 			p.Configs[i] = x
+		} else {
+			p.Repeated = append(p.Repeated, x)
 		}
 	}
 }

@@ -53,7 +53,8 @@ function show(details: HTMLDetailsElement, opener: HTMLElement | null): void {
   details.querySelector("summary")?.setAttribute("hidden", "");
   when(details, "closes", () => {
     details.remove();
-    opener?.focus();
+    // A click in the dialog has closed the menu that contains the opener.
+    (opener?.closest("details:not([open])")?.querySelector("summary") ?? opener)?.focus();
   });
   details.open = true;
   document.body.append(details);

@@ -20,10 +20,10 @@ const beingRead = ".timeline:has(details[open])";
 
 /**
  * Reports whether a region must not be refreshed, because the user has selected rows or opened a confirmation
- * in it.
+ * in it. Rows with data-follows keep their selection through a refresh.
  */
 function held(region: Element): boolean {
-  return region.matches("[data-pace]") && region.querySelector("input[name=row]:checked, details.sure[open]") !== null;
+  return region.matches("[data-pace]") && region.querySelector("input[name=row]:checked:not([data-follows]), details.sure[open]") !== null;
 }
 
 const last = new WeakMap<Element, number>();

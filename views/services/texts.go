@@ -19,6 +19,17 @@ type Texts struct {
 	NothingSince                                                    string // placeholder: time
 	WhyUnknown                                                      string // placeholders: names, sentence
 	ServicesOf, Edit, Service, Group                                string // placeholder: name
+	Degraded, Down, OfInstances, SomeInstances                      string
+	ServiceUnhealthy, ServiceDraining, ServiceOffline               string // placeholders: service, OfInstances or SomeInstances
+	LacksChangeOf                                                   string // placeholders: number, data ID
+	ServicesOnline, MoreServices, AllServices, WithWeight           string
+	WholeInstances, CanStop, OthersCalled, DrainCovers              string
+	ActionsFor, DrainStopOf                                         string // placeholder: address
+	FilePending, FilesPending, OnThisHost                           string // FilePending: data ID; OnThisHost: one of the other two
+	ServiceColumn, Use, Subscribed, NotSubscribed, AllStages        string
+	PromoteFiles                                                    string
+	FromStage, ToStage                                              string // placeholders: PromoteKeys or PromoteFiles, stage
+	NotPromotedTo                                                   string // placeholder: stage
 	// Sentence is the template that turns a phrase into a sentence, by adding the language's period.
 	Sentence string
 }
@@ -35,7 +46,7 @@ var texts = i18n.Add(&Texts{
 	NoFailures:       "No known failures.",
 	FailingApps:      "%s application{|s} {is|are} failing.",
 	WaitingApps:      "%s application{|s} need{s|} attention.",
-	ChecksPassed:     "Health checks passed.",
+	ChecksPassed:     "Healthy.",
 	Running:          "Running.",
 	Connected:        "Connected.",
 	NotChecked:       "Not checked",
@@ -83,6 +94,36 @@ var texts = i18n.Add(&Texts{
 	Edit:             "Edit %s",
 	Service:          "Service %s",
 	Group:            "Group %s",
+	Degraded:         "Degraded.",
+	Down:             "Down.",
+	ServiceUnhealthy: "%s is unhealthy on %s.",
+	ServiceDraining:  "%s is draining on %s.",
+	ServiceOffline:   "%s is offline on %s.",
+	OfInstances:      "%s of %s instance{|s}",
+	SomeInstances:    "%s instance{|s}",
+	LacksChangeOf:    "%s {has|have} not received the last change of %s.",
+	ServicesOnline:   "%s services online",
+	MoreServices:     "%s more service{|s}",
+	AllServices:      "All %s services",
+	WithWeight:       "weight %s",
+	WholeInstances:   "Each row is a whole instance, with all its services.",
+	CanStop:          "Can be stopped",
+	OthersCalled:     "Other services still get calls at port %s",
+	ActionsFor:       "Actions for %s",
+	DrainStopOf:      "Stop draining: %s",
+	DrainCovers:      "This applies to %s services:",
+	FilePending:      "%s pending",
+	FilesPending:     "%s configurations pending",
+	OnThisHost:       "%s on this host",
+	ServiceColumn:    "Service",
+	Use:              "Use",
+	Subscribed:       "Subscribed",
+	NotSubscribed:    "Not subscribed",
+	AllStages:        "All stages",
+	PromoteFiles:     "Promote %s configuration{|s}",
+	FromStage:        "%s from %s",
+	ToStage:          "%s to %s",
+	NotPromotedTo:    "Not promoted to %s",
 	Sentence:         "%s.",
 }, &Texts{
 	Search:           "应用、服务或 IP",
@@ -93,7 +134,7 @@ var texts = i18n.Add(&Texts{
 	NoFailures:       "未发现故障。",
 	FailingApps:      "%s 个应用出现故障。",
 	WaitingApps:      "%s 个应用需要关注。",
-	ChecksPassed:     "健康检查已通过。",
+	ChecksPassed:     "健康。",
 	Running:          "运行中。",
 	Connected:        "已连接。",
 	NotChecked:       "未检查",
@@ -141,5 +182,35 @@ var texts = i18n.Add(&Texts{
 	Edit:             "编辑 %s",
 	Service:          "服务 %s",
 	Group:            "分组 %s",
+	Degraded:         "已降级。",
+	Down:             "不可用。",
+	ServiceUnhealthy: "%s 在 %s上不健康。",
+	ServiceDraining:  "%s 正在 %s上优雅下线。",
+	ServiceOffline:   "%s 已在 %s上下线。",
+	OfInstances:      "%s / %s 个实例",
+	SomeInstances:    "%s 个实例",
+	LacksChangeOf:    "%s 个尚未收到 %s 的最近变更。",
+	ServicesOnline:   "%s 个服务在线",
+	MoreServices:     "另有 %s 个服务",
+	AllServices:      "全部 %s 个服务",
+	WithWeight:       "权重 %s",
+	WholeInstances:   "每行是一个完整的实例，包含其全部服务。",
+	CanStop:          "可以停止进程",
+	OthersCalled:     "端口 %s 上的其他服务仍会接收调用",
+	ActionsFor:       "%s 的操作",
+	DrainStopOf:      "取消优雅下线：%s",
+	DrainCovers:      "适用于以下 %s 个服务：",
+	FilePending:      "%s 待接收",
+	FilesPending:     "%s 个配置待接收",
+	OnThisHost:       "%s（该主机上的部分进程）",
+	ServiceColumn:    "服务",
+	Use:              "使用方式",
+	Subscribed:       "已监听",
+	NotSubscribed:    "未监听",
+	AllStages:        "全部环境",
+	PromoteFiles:     "同步 %s 个配置",
+	FromStage:        "%s（来自 %s）",
+	ToStage:          "%s到 %s",
+	NotPromotedTo:    "待同步到 %s",
 	Sentence:         "%s。",
 })

@@ -39,11 +39,11 @@ func TestApplicationWithoutProcesses(t *testing.T) {
 
 	const path = "/console/application?ns=prod&name=pay"
 	shown := s.get(path).is(200, "Data ID Test Production", "pay-test.yml, Production pay-prod.yml", "Not in this stage",
-		"Promote 1 key", "cache.yml, Test 1 min ago Promote", "Edit pay-prod.yml", "activity", "No instances or clients.")
+		"Promote 2 configurations from Test", "Promote 1 key", "cache.yml, Test 1 min ago Promote", "Edit pay-prod.yml", "activity", "No instances or clients.")
 	shown.hides("payroll", "Called by", "cache.yml, Production").wantOrder("pay-test.yml, Test", "cache.yml, Test", "db.yml, Test", "db.yml, Production")
 	s.get("/console/applications?ns=prod").is(200, "pay No instances or clients").hides("payroll No")
 	s.get("/console/configs?ns=test&sort=app").wantOrder("pay ", "cache.yml", "db.yml", "pay-test.yml", "payroll ", "payroll.yml")
-	s.member(t, "ops", "prod:*:*", "r").get(path).is(200, "db.yml, Production").hides("Test", "cache.yml", "Promote")
+	s.member(t, "ops", "prod:*:*", "r").get(path).is(200, "db.yml g Not subscribed").hides("Test", "cache.yml", "Promote")
 	outsider := s.member(t, "lab", "lab:*:*", "r")
 	outsider.get("/console/application?all=1&name=pay").is(200, "No instances or clients").hides("db.yml")
 	outsider.get("/console/applications?all=1").is(200, "No applications")
@@ -83,7 +83,7 @@ func TestApplicationHasItsCallsAndServices(t *testing.T) {
 
 	const path = "/console/application?ns=public&name=orders"
 	for _, address := range []string{path, "/console/service?ns=public&group=g&name=orders"} {
-		s.get(address).is(200, "Running. 1 instance online. Health not checked.", "127.0.1.2 80 1 Online Take offline", "Called by gateway 1 client", "Calls stock 1/1").
+		s.get(address).is(200, "Running. 1 instance online. Health not checked.", "127.0.1.2:80 Online just now 1 Drain… Take offline", "Called by gateway 1 client", "Calls stock 1/1").
 			hides("Api0", "Services", "Healthy")
 	}
 	s.member(t, "orders", "public:g:naming/orders", "r").get(path).is(200, "Called by gateway").hides("stock", "Take offline")
@@ -91,10 +91,10 @@ func TestApplicationHasItsCallsAndServices(t *testing.T) {
 	s.get("/console/applications?ns=public&text=api119").is(200, "providers:shop.Api119:: g · stock 1/1").hides("orders", "by-hand")
 	s.get("/console/applications?ns=public&text=127.0.1.1").is(200, "View host", "stock 1/1").hides("orders", "Api0")
 	s.get("/console/services?ns=public&app=stock").is(200, "Services of stock", "of 120").hides("orders", "by-hand")
-	s.get("/console/service?ns=public&group=g&name="+interfaces[1]).is(200, "stock "+interfaces[1], "127.0.1.1 80", "Called by orders 1/1")
+	s.get("/console/service?ns=public&group=g&name="+interfaces[1]).is(200, "stock "+interfaces[1], "127.0.1.1:80", "Called by orders 1/1")
 
 	// One row stands for the address in all services.
-	stock := s.get("/console/application?ns=public&name=stock").is(200, "1 instance online.", "Services View all 120").hides("Api99")
+	stock := s.get("/console/application?ns=public&name=stock").is(200, "1 instance online.", "Services 120 View all 120").hides("Api99")
 	change := func(do string) answer {
 		return s.follow(s.post("/console/service/instances", stock.form("/console/service/instances", "row", rowOfInstance("127.0.1.1", 80, "DEFAULT"), "do", do)))
 	}
@@ -119,16 +119,15 @@ func TestApplicationShowsWhatEachInstanceHasReceived(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)
 	file := config.Key{Namespace: "public", Group: "g", DataID: "orders.yml"}
-	old := s.publish("public", "g", "orders.yml", "a: 1", "alice")
-	current := s.publish("public", "g", "orders.yml", "a: 2", "alice")
+	s.publish("public", "g", "orders.yml", "a: 1", "alice")
+	s.publish("public", "g", "orders.yml", "a: 2", "alice")
 	for ip, content := range map[string]string{"127.0.1.1": "a: 2", "127.0.1.2": "a: 1", "127.0.1.3": "a: 2"} {
 		s.connectListener(delivery.Client{ID: ip, IP: ip, App: "orders"}).listen(file, content)
 	}
 	s.connection("127.0.1.1", ordersKey, "127.0.1.1")
 	s.connection("127.0.1.2", ordersKey, "127.0.1.2")
-	s.get("/console/application?ns=public&name=orders").is(200, "2 instances online. Health not checked. 1 has not received the last change.",
-		"127.0.1.1 80 1 Revision "+number(current)+" Online", "127.0.1.2 80 1 Revision "+number(old)+" Change not received",
-		"Clients Address orders.yml State 127.0.1.3 Revision "+number(current), "2/3 received")
+	s.get("/console/application?ns=public&name=orders").is(200, "1 has not received the last change of orders.yml.").
+		wantOrder("127.0.1.2:80 Online · orders.yml pending for", "127.0.1.1:80 Online just now", "127.0.1.3 Connected", "2/3 received")
 	s.get("/console/applications?show=unhealthy").is(200, "1 application needs attention.", "orders 2/2 Change not received")
 }
 
@@ -145,7 +144,7 @@ func TestApplicationsThatShareAServiceHaveTheirOwnInstances(t *testing.T) {
 			}
 		}
 	}
-	blue := s.get("/console/application?ns=public&name=blue").is(200, "1 instance online.", "127.0.1.1", "orders 2/2").hides("127.0.1.2")
+	blue := s.get("/console/application?ns=public&name=blue").is(200, "1 instance online.", "127.0.1.1", "orders 1/1").hides("127.0.1.2")
 	s.get(pageOf("/console/service", serviceParams(ordersKey))).is(200, "2 instances online.", "127.0.1.1", "127.0.1.2")
 
 	form := blue.form("/console/service/instances", "row", rowOfInstance("127.0.1.1", 80, "DEFAULT"), "do", "offline")

@@ -320,7 +320,7 @@ func TestApplicationsAreFoundWithoutSetup(t *testing.T) {
 
 	s.get("/console/applications?all=1").wantOrder("vault 1 client Change not received", "sales 2/2")
 	s.get("/console/applications?ns=dev").is(200, "sales 2/2").hides("vault")
-	s.get("/console/application?all=1&name=sales").is(200, "cart", "key", "2 instances online", "10.0.0.1 80 1 Development").hides("Python")
+	s.get("/console/application?all=1&name=sales").is(200, "cart", "key", "2 instances online", "10.0.0.1:80 Online Development").hides("Python")
 	reader.get("/console/applications?all=1").is(200, "sales 2/2").hides("vault", "key")
 	reader.get("/console/application?all=1&name=sales").is(200, "cart").hides("key")
 	reader.get("/console/application?all=1&name=vault").is(200, "No instances or clients").hides("10.0.0.3")

@@ -167,7 +167,7 @@ func TestPageNumberPastEndShowsLastPage(t *testing.T) {
 		"/console/services?page=7":                                                 "orders 1/1",
 		"/console/applications/clients?page=7":                                     "10.0.0.1:5001",
 		listenersOf + "&page=7":                                                    "orders 1/1",
-		pageOf("/console/service", serviceParams(ordersKey, "page", "7")):          "10.0.0.1 80",
+		pageOf("/console/service", serviceParams(ordersKey, "page", "7")):          "10.0.0.1:80",
 		"/console/client?id=slow-id&page=7":                                        "app.yaml",
 		"/console/client?" + url.Values{"id": {"c-1"}, "services": {"7"}}.Encode(): "Calls orders",
 	} {

@@ -9,7 +9,7 @@ func TestUndoTakeOnlineRestoresDrain(t *testing.T) {
 			s := signedIn(t)
 			s.register("orders", "10.0.0.1", 80)
 			of := serviceParams(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "drain", "over", "3600", "wait", "60")
-			s.follow(s.post("/console/service/instances", of)).is(200, "10.0.0.1 80")
+			s.follow(s.post("/console/service/instances", of)).is(200, "10.0.0.1:80 Draining")
 			id := s.visibleInstance(ordersKey, "10.0.0.1").Of()
 			was := s.Naming().State().Override(ordersKey, id).Drain
 			commitMs := s.clock.Now().UnixMilli() - was.FromMs // the node times the drain from its commit
@@ -46,12 +46,12 @@ func TestIPv6InstanceIsFoundByDisplayedAddress(t *testing.T) {
 	s := signedIn(t)
 	s.register("orders", "fd00::1", 80)
 	for _, text := range []string{"[fd00::1]:80", "fd00::1", "fd00"} {
-		s.get(pageOf("/console/service", serviceParams(ordersKey, "text", text))).is(200, "fd00::1 80 1 Online")
+		s.get(pageOf("/console/service", serviceParams(ordersKey, "text", text))).is(200, "[fd00::1]:80 Online")
 	}
 	k := ordersKey
 	k.Name = "bills"
 	s.register("bills", "[fd00::2]", 80)
-	s.get(pageOf("/console/service", serviceParams(k))).is(200, "fd00::2 80").hides("[[")
+	s.get(pageOf("/console/service", serviceParams(k))).is(200, "[fd00::2]:80").hides("[[")
 }
 
 func TestUndoRemovalRestoresInstance(t *testing.T) {

@@ -220,7 +220,7 @@ func TestNamingPagesReportUnreachableNodesAndFailedWrites(t *testing.T) {
 	s.post("/console/service/add", serviceParams(k, "ip", "10.0.0.1", "port", "3306")).is(303)
 	c := sites[1].connectListener(delivery.Client{ID: "far", IP: "10.1.2.3", Remote: "10.1.2.3:1"})
 	s.shows("/console/client?id=far", "10.1.2.3:1")
-	s.shows(pageOf("/console/service", serviceParams(k)), "10.0.0.1 3306")
+	s.shows(pageOf("/console/service", serviceParams(k)), "10.0.0.1:3306")
 	c.Close()
 	s.publish("public", "g", "app.yaml", "a: 1", "alice")
 	s.subscriber("near", "127.0.1.1", "orders", "a: 1")

@@ -45,7 +45,7 @@ func TestServicesFollowPermissions(t *testing.T) {
 	offline := serviceParams(k, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "offline")
 
 	reader.get("/console/services?ns=dev").is(http.StatusOK, "orders").hides("New service")
-	reader.get(pageOf("/console/service", serviceParams(k))).is(http.StatusOK, "10.0.0.1 80").hides("Take offline", "Start draining", "Delete")
+	reader.get(pageOf("/console/service", serviceParams(k))).is(http.StatusOK, "10.0.0.1:80").hides("Take offline", "Drain", "Delete")
 	settings := reader.get(pageOf("/console/service/settings", serviceParams(k))).is(http.StatusOK, "Protection threshold").hides("Save", "Add cluster")
 	if strings.Contains(settings.body, "<textarea") {
 		t.Error("the settings are a form for a reader")

@@ -70,7 +70,7 @@ func TestUnhealthyInstanceShowsItsReasonFirst(t *testing.T) {
 	k := ordersKey
 	k.Name = "db"
 	const reason = "TCP: connection refused"
-	s.shows(pageOf("/console/service", serviceParams(k)), fmt.Sprint(ip, " ", port, " 1 Unhealthy ", reason))
+	s.shows(pageOf("/console/service", serviceParams(k)), fmt.Sprint(ip, ":", port, " Unhealthy · ", reason))
 	s.get(pageOf("/console/instance", serviceParams(k, "ip", ip, "port", strconv.Itoa(port)))).wantOrder("Unhealthy", reason, "Weight")
 }
 
@@ -80,8 +80,8 @@ func TestOfflineInstanceIsOnlyOffline(t *testing.T) {
 	s.register("orders", "10.0.0.1", 80)
 	s.register("orders", "10.0.0.2", 80)
 	s.post("/console/service/instances", serviceParams(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "offline")).is(http.StatusSeeOther)
-	s.get(pageOf("/console/service", serviceParams(ordersKey))).is(http.StatusOK, "1 instance online, 1 offline.", "10.0.0.1 80 1 Offline · nacos", "10.0.0.2 80 1 Online")
-	s.get(pageOf("/console/service", serviceParams(ordersKey, "state", "healthy"))).is(http.StatusOK, "10.0.0.2 80").hides("10.0.0.1 80")
+	s.get(pageOf("/console/service", serviceParams(ordersKey))).is(http.StatusOK, "1 instance online, 1 offline.", "10.0.0.1:80 Offline · nacos", "10.0.0.2:80 Online")
+	s.get(pageOf("/console/service", serviceParams(ordersKey, "state", "healthy"))).is(http.StatusOK, "10.0.0.2:80").hides("10.0.0.1:80")
 	s.get(pageOf("/console/instance", serviceParams(ordersKey, "ip", "10.0.0.1", "port", "80"))).is(http.StatusOK, "Offline · nacos", "1 other instance keeps serving.").hides("Online,")
 }
 
@@ -107,6 +107,6 @@ func TestInstancesAreSortedByAddress(t *testing.T) {
 	for _, ip := range []string{"10.0.0.10", "10.0.0.9", "10.0.0.100"} {
 		s.register(ordersKey.Name, ip, 80)
 	}
-	s.get(pageOf("/console/service", serviceParams(ordersKey))).wantOrder("10.0.0.9 ", "10.0.0.10 ", "10.0.0.100 ")
-	s.get(pageOf("/console/service", serviceParams(ordersKey, "sort", "-name"))).wantOrder("10.0.0.100 ", "10.0.0.10 ", "10.0.0.9 ")
+	s.get(pageOf("/console/service", serviceParams(ordersKey))).wantOrder("10.0.0.9:", "10.0.0.10:", "10.0.0.100:")
+	s.get(pageOf("/console/service", serviceParams(ordersKey, "sort", "-name"))).wantOrder("10.0.0.100:", "10.0.0.10:", "10.0.0.9:")
 }

@@ -122,13 +122,13 @@ func TestOfflineInstancesStayOffline(t *testing.T) {
 	s.register("orders", "10.0.0.1", 80, "weight", "2", "metadata", `{"zone":"east"}`)
 	s.register("orders", "10.0.0.2", 80, "clusterName", "HZ")
 	of := pageOf("/console/service", serviceParams(ordersKey))
-	s.get(of).is(200, "2 instances online.", "10.0.0.1 80 2 DEFAULT Online", "10.0.0.2 80 1 HZ Online", "Take offline")
-	s.get(of+"&cluster=HZ").is(200, "10.0.0.2 80").hides("10.0.0.1 80")
-	s.get(of+"&text=ZONE%3Deast").is(200, "10.0.0.1 80").hides("10.0.0.2 80")
+	s.get(of).is(200, "2 instances online.", "10.0.0.1:80 Online DEFAULT just now 2", "10.0.0.2:80 Online HZ just now 1", "Take offline")
+	s.get(of+"&cluster=HZ").is(200, "10.0.0.2:80").hides("10.0.0.1:80")
+	s.get(of+"&text=ZONE%3Deast").is(200, "10.0.0.1:80").hides("10.0.0.2:80")
 	s.get(of+"&state=offline").is(200, "No matching instances")
 
 	form := serviceParams(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "offline")
-	page := s.follow(s.post("/console/service/instances", form)).is(200, "1 instance online, 1 offline.", "10.0.0.1 80 2 DEFAULT Offline · nacos, ", "Bring online")
+	page := s.follow(s.post("/console/service/instances", form)).is(200, "1 instance online, 1 offline.", "10.0.0.1:80 Offline · nacos, ", "Bring online")
 	if !strings.Contains(page.body, "10.0.0.1:80 is offline") {
 		t.Error("nothing says that it is done")
 	}
@@ -138,7 +138,7 @@ func TestOfflineInstancesStayOffline(t *testing.T) {
 			t.Fatal("a registration brings it back")
 		}
 	}
-	s.get(of+"&state=offline").is(200, "10.0.0.1 80").hides("10.0.0.2 80")
+	s.get(of+"&state=offline").is(200, "10.0.0.1:80").hides("10.0.0.2:80")
 	s.undo(page)
 	if s.visibleInstance(ordersKey, "10.0.0.1") == nil || s.Naming().State().Override(ordersKey, naming.InstanceID{IP: "10.0.0.1", Port: 80, Cluster: "DEFAULT"}) != nil {
 		t.Error("it is not taken back")
@@ -274,7 +274,7 @@ func TestAddAndRemovePersistentInstance(t *testing.T) {
 	s.post("/console/services/new", serviceParams(naming.Key{Namespace: "public", Group: "g", Name: "x"}, "threshold", "2", "selector", "label", "expression", "?", "metadata", "x")).is(400, "from 0 to 1", "Invalid expression", "Enter a JSON object")
 
 	add := serviceParams(k, "ip", "10.0.0.1", "port", "3306", "weight", "3", "metadata", `{"role":"primary"}`)
-	s.follow(s.post("/console/service/add", add)).is(200, "10.0.0.1 3306 3")
+	s.follow(s.post("/console/service/add", add)).is(200, "10.0.0.1:3306 Online just now 3")
 	s.post("/console/service/add", serviceParams(k, "ip", "", "port", "99999", "weight", "x")).is(400, "This field is required", "from 0 to 65,535", "from 0 to 10,000")
 	of := serviceParams(k, "ip", "10.0.0.1", "port", "3306", "cluster", "DEFAULT")
 	s.get(pageOf("/console/instance", of)).is(200, "Persistent", "TCP", "role primary", "nacos", "Remove this instance?")
@@ -284,7 +284,7 @@ func TestAddAndRemovePersistentInstance(t *testing.T) {
 	}
 	s.post("/console/service/delete", serviceParams(k, "shown", service.Version())).is(400).hides("incomplete")
 	page := s.follow(s.submit(pageOf("/console/instance", of), "/console/instance/remove")).is(200, "No instances")
-	s.undo(page).is(200, "10.0.0.1 3306 3")
+	s.undo(page).is(200, "10.0.0.1:3306 Online just now 3")
 	if i := s.visibleInstance(k, "10.0.0.1"); i == nil || i.Weight != 3 || i.Ephemeral || len(i.Metadata) != 1 {
 		t.Errorf("it came back as %+v", i)
 	}
@@ -379,7 +379,7 @@ func TestSubscriberListAndClientPage(t *testing.T) {
 	s.get(subscribers).is(200, "Received").hides("1 change not")
 	s.follow(s.get("/console/client?id=c-1")).is(200, "shop 10.0.0.7:8080", "orders Cluster DEFAULT 2/2 online Received")
 	s.follow(s.get("/console/client?id="+url.QueryEscape("10.0.0.1:80#true"))).is(200, "HTTP heartbeats", "orders 10.0.0.1:80")
-	s.get(pageOf("/console/service", serviceParams(naming.Key{Namespace: "public", Group: "g", Name: "shop"}))).is(200, "10.0.0.7 8080 1 Online", "Calls orders 2/2")
+	s.get(pageOf("/console/service", serviceParams(naming.Key{Namespace: "public", Group: "g", Name: "shop"}))).is(200, "10.0.0.7:8080 Online", "Calls orders 2/2")
 	s.get(pageOf("/console/applications/clients", serviceParams(naming.Key{Namespace: "public", Group: "g", Name: "shop"}))).is(200, "No connected clients")
 }
 

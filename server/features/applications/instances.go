@@ -99,8 +99,7 @@ func (t Tallies) count(a *Application) Tally {
 		n.Unreachable = n.Unreachable || t.unreachable()[k]
 		n.Checked = n.Checked || n.Healthy > 0 && t.passed()[k]
 		if h.Lost+h.FailedStarts > 0 && !a.shared[k] {
-			stillLost := min(h.Lost, h.Expected-len(t.in(k))) // An instance may have returned since the service's health was read.
-			lost[k.Namespace] = max(lost[k.Namespace], stillLost)
+			lost[k.Namespace] = max(lost[k.Namespace], t.lostIn(k))
 			n.FailedStarts = max(n.FailedStarts, h.FailedStarts)
 		}
 	}
@@ -109,6 +108,26 @@ func (t Tallies) count(a *Application) Tally {
 	}
 	n.Instances += n.Lost
 	return n
+}
+
+// lostIn counts the lost instances of a service. One may have returned since the service's health was read.
+func (t Tallies) lostIn(k naming.Key) int {
+	h := t.problems[k]
+	return max(0, min(h.Lost, h.Expected-len(t.in(k))))
+}
+
+// ByService counts the instances of an application in each service that it provides, by the state that they have there.
+func (t Tallies) ByService(a *Application) map[naming.Key]Tally {
+	counts, all := ops.CountByService(a.Fleet), make(map[naming.Key]Tally, len(a.Provides))
+	for _, k := range a.Provides {
+		n := Tally{InstanceCounts: counts[k], Incident: t.problems[k].Incident, Unreachable: t.unreachable()[k]}
+		if !a.shared[k] {
+			n.Lost = t.lostIn(k)
+			n.Instances += n.Lost
+		}
+		all[k] = n
+	}
+	return all
 }
 
 // isProbed reports whether the server checks an instance's health itself: the instance is persistent and not offline, and its cluster

@@ -82,9 +82,11 @@ func (v *view) showApplication(e entry, f *fleet) error {
 		v.addServiceParts(ctx, &m, e)
 	} else {
 		e.problems = applications.Diagnose(ctx, v.Ops, v.Caller(), v.Scope(), f.apps, func(app string) bool { return app == e.Name })[e.Name]
-		v.addApplicationParts(ctx, &m, e)
+		v.addApplicationParts(ctx, &m, e, f)
 	}
-	m.Answer = append(v.answer(e, f), v.ClientsCounted()...)
+	names := shortNames(e)
+	shortenServices(m.Recent.Rows, names)
+	m.Answer = append(v.answer(e, f, names), v.ClientsCounted()...)
 	var failure *ops.Failure
 	for _, k := range e.Provides {
 		// If several of the application's services are failing, show the failure that began first.
@@ -93,12 +95,13 @@ func (v *view) showApplication(e entry, f *fleet) error {
 		}
 	}
 	m.Incident = activityview.IncidentNotice(v.Request, failure)
-	v.addInstances(&m, e, f)
+	v.addInstances(&m, e, names)
+	v.addProvided(&m, e, f, names)
 	v.addCalls(&m, e, f)
 	if k, isOnly := e.OnlyService(); isOnly && len(e.Provides) == 1 {
 		v.addOnlyService(&m, e, k)
 	}
-	isUnknown := len(e.Provides)+len(e.Clients)+len(m.Files.Rows)+len(e.problems) == 0
+	isUnknown := len(e.Provides)+len(e.Clients)+len(m.Files.Rows)+len(m.Files.Stages.Rows)+len(e.problems) == 0
 	// An unknown application gets an empty page that keeps refreshing, so the application appears as soon as it connects.
 	if isUnknown {
 		m.Answer, m.Menu = nil, nil
@@ -116,7 +119,7 @@ func (v *view) addServiceParts(ctx context.Context, m *views.Application, e entr
 	m.Recent = activityview.Recent(ctx, v.Request, ops.ActivityQuery{Namespace: k.Namespace, Group: k.Group, Service: k.Name}, "service:"+page.QuoteSearch(k.Name))
 }
 
-func (v *view) addApplicationParts(ctx context.Context, m *views.Application, e entry) {
+func (v *view) addApplicationParts(ctx context.Context, m *views.Application, e entry, f *fleet) {
 	// The links of the namespace switcher lead to the same application in the other namespaces.
 	for i := range m.Namespaces {
 		n := &m.Namespaces[i]
@@ -125,7 +128,7 @@ func (v *view) addApplicationParts(ctx context.Context, m *views.Application, e 
 	for _, p := range e.problems {
 		m.Problems = append(m.Problems, serviceview.Problem(v.Request, p))
 	}
-	v.addFiles(ctx, m, e.Application)
+	v.addFiles(ctx, m, e.Application, f)
 	if len(e.Clients) > 0 {
 		m.Menu = append(m.Menu, clients.Link{Href: v.clientsURL(e.Name), Name: v.Words.Clients.ViewClients})
 	}

@@ -11,9 +11,11 @@ import (
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/features/applications"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/clients"
+	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/outcome"
 	views "github.com/nacre-server/nacre/views/services"
@@ -55,8 +57,9 @@ func trimExtension(dataID string) string {
 	return name
 }
 
-// addFiles adds the table of configurations. Files that are named after the application come first.
-func (v *view) addFiles(ctx context.Context, m *views.Application, a *applications.Application) {
+// addFiles adds the application's configurations in the selected namespaces, and the table of all stages. Files that are named after
+// the application come first.
+func (v *view) addFiles(ctx context.Context, m *views.Application, a *applications.Application, f *fleet) {
 	w, files := m.Texts, applications.FilesOf(v.Ops, v.Caller(), a.Name, v.Namespace, a.Files)
 	rank := func(k config.Key) int { return len(strings.TrimPrefix(k.DataID, a.Name)) - len(k.DataID) }
 	slices.SortStableFunc(files.Rows, func(x, y []*ops.Config) int {
@@ -71,28 +74,83 @@ func (v *view) addFiles(ctx context.Context, m *views.Application, a *applicatio
 	if files.OmittedStages > 0 {
 		notes = append(notes, i18n.Fill(w.MoreStages, v.Count(files.OmittedStages)))
 	}
-	pending, isComplete := stageview.OfApplication(ctx, v.Request, a.Name, files)
-	if !isComplete {
+	pending := stageview.OfApplication(ctx, v.Request, a.Name, files)
+	if pending.IsIncomplete {
 		notes = append(notes, w.PendingUnknown)
 	}
-	for _, s := range files.Stages {
-		stage := v.NamespaceItem(s.Namespace, s.Name, page.PathApplications)
-		stage.Href = page.ApplicationIn(s.Namespace, a.Name)
-		stage.Current = s.Namespace == v.Scope() && s.Word == ""
-		m.Files.Stages = append(m.Files.Stages, stage)
-	}
+	m.Files.Promotions = pending.Steps
 
-	var inScope []config.Key
+	var inScope []*ops.Config
+	var keys []config.Key
+	var isElsewhere bool
 	for _, e := range slices.Concat(files.Rows...) {
-		if e != nil && e.Key.Namespace == cmp.Or(v.Scope(), e.Key.Namespace) {
-			inScope = append(inScope, e.Key)
+		if e == nil {
+			continue
+		}
+		if e.Key.Namespace == cmp.Or(v.Scope(), e.Key.Namespace) {
+			inScope, keys = append(inScope, e), append(keys, e.Key)
+		} else {
+			isElsewhere = true
+		}
+		// Only the application's own files contribute owners, because the owner of a shared file doesn't own the application.
+		if app, _ := v.Ops.Configs.AppOf(v.Caller(), e.Key); app == a.Name && app != "" {
+			owner := e.Get(config.FieldOwner)
+			m.Owners = withOwner(m.Owners, clients.Link{Href: page.ListURL(e.Key.Namespace, "owner:"+page.QuoteSearch(owner), false), Name: owner})
 		}
 	}
-	outcomes := v.outcomes(inScope)
-	m.Files.Note = strings.Join(append(notes, v.unknownNotes(outcomes)...), " ")
+	receipts := a.Receipts()
+	outcomes := outcomeview.OfFilesIn(v.Request, keys, receipts, f.missing)
+	for n, e := range inScope {
+		m.Files.Rows = append(m.Files.Rows, v.fileRow(e, receipts[e.Key], outcomes[n], pending.ByFile[e.Key]))
+	}
+	m.Files.Count, m.Files.Note = v.Count(len(inScope)), strings.Join(append(notes, v.unknownNotes(keys, outcomes)...), " ")
+	if isElsewhere || len(files.Stages) > 1 {
+		m.Files.Stages = v.stageTable(a.Name, files, pending)
+	}
+	v.addUnpublished(&m.Files, a)
+
+	own := v.ownFile(a.Name, v.Scope(), a.Files)
+	if own.DataID == "" {
+		own = v.ownFile(a.Name, v.Scope(), keys)
+	}
+	if own.DataID != "" && v.CanWrite(auth.OfConfig(own)) {
+		m.Buttons = append(m.Buttons, views.Button{Href: page.PathEdit + page.KeyQuery(own), Text: i18n.Fill(w.Edit, own.DataID), Icon: "edit", Key: "e"})
+	}
+}
+
+// fileRow describes a configuration in the selected namespaces. `pending` has its links from stageview.Promotions.
+func (v *view) fileRow(e *ops.Config, own applications.Receipt, received outcome.Model, pending []components.Tab) views.FileRow {
+	w, k := views.TextsIn(v.Words), e.Key
+	place := v.place(naming.Key{Namespace: k.Namespace, Group: k.Group})
+	r := views.FileRow{
+		Link: clients.Link{Href: page.ConfigURL(k, page.TabContent), Name: k.DataID, Detail: strings.Join(place, " · ")},
+		Use:  w.NotSubscribed, Changed: v.Moment(e.ModifiedMs), Author: cmp.Or(e.SrcUser, e.SrcIP),
+		Received: received, ClientsHref: page.ConfigURL(k, page.TabClients),
+	}
+	if own.Clients > 0 {
+		r.Use = w.Subscribed
+	}
+	if own.OnCanary > 0 {
+		r.Use += " · " + i18n.Fill(outcome.TextsIn(v.Words).OnCanary, v.Count(own.OnCanary))
+	}
+	if at := slices.IndexFunc(pending, func(l components.Tab) bool { return l.Text == w.HotFix }); at >= 0 {
+		r.HotFix = pending[at]
+	}
+	return r
+}
+
+// stageTable puts the stages of an application's files side by side.
+func (v *view) stageTable(app string, files applications.FileTable, pending stageview.Promotions) (table views.StageTable) {
+	for _, s := range files.Stages {
+		stage := v.NamespaceItem(s.Namespace, s.Name, page.PathApplications)
+		stage.Href = page.ApplicationIn(s.Namespace, app)
+		stage.Current = s.Namespace == v.Scope() && s.Word == ""
+		table.Stages = append(table.Stages, stage)
+	}
 	for _, row := range files.Rows {
 		k := firstKey(row)
-		r := views.FileRow{Link: clients.Link{Name: k.DataID, Href: page.ConfigURL(k, page.TabKeys)}, Cells: make([]views.FileCell, len(row))}
+		r := views.StageRow{Link: clients.Link{Name: k.DataID, Href: page.ConfigURL(k, page.TabKeys)}}
+		r.Cells = make([]views.StageCell, len(row))
 		if k.Group != resource.DefaultGroup {
 			r.Detail = k.Group
 		}
@@ -100,28 +158,15 @@ func (v *view) addFiles(ctx context.Context, m *views.Application, a *applicatio
 			if e == nil {
 				continue
 			}
-			r.Cells[i] = views.FileCell{Changed: v.Moment(e.ModifiedMs), Outcome: outcomes[e.Key], Pending: pending[e.Key]}
+			r.Cells[i] = views.StageCell{Changed: v.Moment(e.ModifiedMs), Pending: pending.ByFile[e.Key]}
 			r.Cells[i].Href = page.ConfigURL(e.Key, page.TabContent)
 			if e.Key.DataID != k.DataID {
 				r.Cells[i].Name = e.Key.DataID
 			}
-			// Only the application's own files contribute owners, because the owner of a shared file doesn't own the application.
-			if app, _ := v.Ops.Configs.AppOf(v.Caller(), e.Key); app == a.Name && app != "" {
-				owner := e.Get(config.FieldOwner)
-				m.Owners = withOwner(m.Owners, clients.Link{Href: page.ListURL(e.Key.Namespace, "owner:"+page.QuoteSearch(owner), false), Name: owner})
-			}
 		}
-		m.Files.Rows = append(m.Files.Rows, r)
+		table.Rows = append(table.Rows, r)
 	}
-	v.addUnpublished(&m.Files, a)
-
-	own := v.ownFile(a.Name, v.Scope(), a.Files)
-	if own.DataID == "" {
-		own = v.ownFile(a.Name, v.Scope(), inScope)
-	}
-	if own.DataID != "" && v.CanWrite(auth.OfConfig(own)) {
-		m.Buttons = append(m.Buttons, views.Button{Href: page.PathEdit + page.KeyQuery(own), Text: i18n.Fill(w.Edit, own.DataID), Icon: "edit", Key: "e"})
-	}
+	return table
 }
 
 func (v *view) addUnpublished(m *views.Files, a *applications.Application) {
@@ -133,25 +178,15 @@ func (v *view) addUnpublished(m *views.Files, a *applications.Application) {
 	}
 }
 
-// outcomes returns what became of the last change of each file.
-func (v *view) outcomes(keys []config.Key) map[config.Key]outcome.Model {
-	models, _ := outcomeview.OfFiles(v.Request, keys)
-	all := make(map[config.Key]outcome.Model, len(keys))
-	for i, k := range keys {
-		all[k] = models[i]
-	}
-	return all
-}
-
 // unknownNotes explains why the outcomes of some changes are unknown, with one note per reason. The notes are shown below
 // the whole table, so each note names the files that it applies to.
-func (v *view) unknownNotes(outcomes map[config.Key]outcome.Model) (notes []string) {
+func (v *view) unknownNotes(keys []config.Key, outcomes []outcome.Model) (notes []string) {
 	unknown := outcome.TextsIn(v.Words).Unknown
 	files := make(map[string][]string) // data IDs, by the reason why their outcome is unknown
-	for k, m := range outcomes {
+	for n, m := range outcomes {
 		for _, p := range m.Parts {
 			if p.Text == unknown && !p.Minor {
-				files[p.Title] = append(files[p.Title], k.DataID)
+				files[p.Title] = append(files[p.Title], keys[n].DataID)
 			}
 		}
 	}

@@ -86,13 +86,17 @@ func (v *view) callsAnswer(i *ops.AppInstance) []components.State {
 	w, calls := views.InstanceTextsIn(v.Words), v.Ops.Services.CallsAt(v.Caller(), i.IP, i.Port)
 	byOperator := slices.ContainsFunc(i.Services, func(r ops.Registration) bool { return r.IsKeptOffline() })
 	if len(calls.OpenPorts) > 0 && byOperator {
-		ports := make([]string, len(calls.OpenPorts))
-		for n, port := range calls.OpenPorts {
-			ports[n] = strconv.Itoa(port)
-		}
-		return []components.State{{Kind: "wait", Text: i18n.Fill(w.OthersCalled, strings.Join(ports, ", "))}}
+		return []components.State{{Kind: "wait", Text: i18n.Fill(w.OthersCalled, joinPorts(calls.OpenPorts))}}
 	}
 	return v.stopAnswer(calls, i18n.Fill(w.CanStop, i.Address()))
+}
+
+func joinPorts(ports []int) string {
+	texts := make([]string, len(ports))
+	for n, port := range ports {
+		texts[n] = strconv.Itoa(port)
+	}
+	return strings.Join(texts, ", ")
 }
 
 // stopAnswer returns the sentence `canStop` once the calls to an address have ended, and until then the time that is left.

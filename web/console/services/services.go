@@ -44,6 +44,7 @@ func routes(r *page.Router) {
 	service.Get(page.PathInstance, on(instancePage((*instanceView).instanceDetail)))
 	service.Post(pathServiceDelete, on(withWriter((*view).deleteService)))
 	service.Post(pathInstances, on(withWriter(instancePage((*instanceView).changeInstances))))
+	service.Post(pathInstancesDrain, on(withWriter(instancePage((*instanceView).askDrain))))
 	service.Post(pathInstanceReset, on(withWriter(instancePage((*instanceView).resetInstance))))
 	service.Post(pathInstanceUndo, on(withWriter(instancePage((*instanceView).undo))))
 	service.Post(pathInstanceRemove, on(withWriter(instancePage((*instanceView).removeInstance))))

@@ -2,7 +2,6 @@ package services
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"github.com/nacre-server/nacre/views/clients"
@@ -93,35 +92,6 @@ func (v *view) states(e entry, f *fleet) []components.State {
 	case e.Healthy > 0 && !e.IsFailing():
 		s.add(!e.Checked, "off", w.NotChecked)
 	}
-	return s.list
-}
-
-// answer returns the summary at the top of the page of an application or service. It says that health checks have passed
-// only if there is no other problem, and all nodes have responded.
-func (v *view) answer(e entry, f *fleet) []components.State {
-	w, s := views.TextsIn(v.Words), stateList{Request: v.Request}
-	troubles := v.troubles(e)
-	isCalm := len(troubles)+len(f.missing)+e.Unclear+e.Absent == 0
-	switch {
-	case e.Failing() > 0:
-		s.list = serviceview.Counts(v.Request, &e.InstanceCounts)
-		// The summary doesn't mention the incident, because the incident's card is shown right below it.
-		troubles = slices.DeleteFunc(troubles, func(t components.State) bool { return t.Text == w.Incident })
-	case e.Instances+e.Offline > 0:
-		s.add(isCalm && e.Healthy > 0 && e.Checked, "good", w.ChecksPassed)
-		s.add(isCalm && e.Healthy > 0 && !e.Checked, "good", w.Running)
-		s.list = append(s.list, serviceview.Counts(v.Request, &e.InstanceCounts)...)
-		s.add(e.Healthy > 0 && !e.Checked, "", w.NotKnown)
-	case len(e.Clients) > 0:
-		s.add(isCalm, "good", w.Connected)
-		s.add(e.Vanished == 0, "", v.sentence(i18n.Fill(w.Clients, v.Count(e.ClientCount()))))
-	default:
-		s.add(true, "", v.sentence(v.idleText(e, f)))
-	}
-	for _, t := range troubles {
-		s.add(true, t.Kind, v.sentence(t.Text))
-	}
-	s.count(e.lackingChange(), "wait", w.LacksChange)
 	return s.list
 }
 

@@ -4,7 +4,9 @@ import (
 	"slices"
 
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/features/applications"
 	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	views "github.com/nacre-server/nacre/views/outcome"
@@ -14,8 +16,35 @@ import (
 // OfFiles returns one line for each file in a table: the outcome of its last change and, as on the file's own page, an
 // earlier change whose failure hasn't ended.
 func OfFiles(r *page.Request, keys []config.Key) ([]views.Model, []ops.Outcome) {
-	w := views.TextsIn(r.Words)
 	models, list := OfChanges(r, r.Ops.Outcomes.Current(r.Caller(), keys))
+	addEarlierFailures(r, keys, models, list)
+	return models, list
+}
+
+// OfFilesIn is like OfFiles for the page of an application, which refreshes the lines itself. They count only the application's
+// `receipts`. `missing` has the nodes that did not respond when these were counted.
+func OfFilesIn(
+	r *page.Request, keys []config.Key, receipts map[config.Key]applications.Receipt, missing []clusterquery.MissingNode,
+) []views.Model {
+	models, list := OfChanges(r, r.Ops.Outcomes.Current(r.Caller(), keys))
+	for i := range list {
+		x, own := &list[i], receipts[keys[i]]
+		x.Clients, x.Received, x.OnCanary, x.Left = own.Clients, own.Received, 0, 0
+		x.Files, x.Last.Key = 1, keys[i]
+		if len(missing) > 0 {
+			x.Missing = missing
+		}
+		if x.Phase == ops.PhaseUnknown { // the delivery is known without the history
+			x.Phase = ops.PhasePublished
+		}
+		models[i] = Describe(r, x)
+	}
+	addEarlierFailures(r, keys, models, list)
+	return models
+}
+
+func addEarlierFailures(r *page.Request, keys []config.Key, models []views.Model, list []ops.Outcome) {
+	w := views.TextsIn(r.Words)
 	for i := range list {
 		cause := list[i].FailedEarlier
 		if cause == nil || list[i].IsBroken() {
@@ -32,5 +61,4 @@ func OfFiles(r *page.Request, keys []config.Key) ([]views.Model, []ops.Outcome) 
 			Href:  page.ConfigURL(keys[i], page.TabContent),
 		})
 	}
-	return models, list
 }

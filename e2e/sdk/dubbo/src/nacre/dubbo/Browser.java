@@ -70,9 +70,10 @@ final class Browser {
         return this;
     }
 
-    /** Presses the first button whose text starts with `label`, and opens the response. */
+    /** Presses the first button whose accessible name starts with `label`, and opens the response. */
     Browser press(String label) throws Exception {
-        Control button = find("button " + label, c -> c.submits() && c.label.startsWith(label)).get(0);
+        Control button = find("button " + label, c -> c.submits() && c.attributes.getOrDefault("aria-label", c.label).startsWith(label))
+                .get(0);
         StringJoiner body = new StringJoiner("&");
         for (Control c : controls) {
             boolean isUnticked = c.get("type").equals("checkbox") && !c.attributes.containsKey("checked");
@@ -81,7 +82,8 @@ final class Browser {
                 body.add(c.get("name") + "=" + URLEncoder.encode(c.get("value"), StandardCharsets.UTF_8));
             }
         }
-        return load(HttpRequest.newBuilder(origin.resolve(button.form.get("action"))).header("Origin", origin.toString())
+        String action = button.attributes.getOrDefault("formaction", button.form.get("action"));
+        return load(HttpRequest.newBuilder(origin.resolve(action)).header("Origin", origin.toString())
                 .header("Content-Type", "application/x-www-form-urlencoded").POST(HttpRequest.BodyPublishers.ofString(body.toString())));
     }
 

@@ -52,11 +52,11 @@ final class ConsoleDrain {
         String row = ip + ":" + port;
         Browser form = switch (page) {
             case INSTANCE -> browser.open(instance).type("wait", "0");
-            case APPLICATION -> browser.open("/console/application?name=greeter").tick(row);
-            case SERVICE -> browser.open("/console/service" + ONE_SERVICE).tick(row);
+            case APPLICATION -> browser.open("/console/application?name=greeter").press("Drain: " + row).type("wait", "0");
+            case SERVICE -> browser.open("/console/service" + ONE_SERVICE).tick(row).press("Drain\u2026").type("wait", "0");
             case HOST -> browser.open(host).type("wait", "0");
         };
-        form.type("over", "1").press(page == Page.INSTANCE ? "Start draining" : "Drain");
+        form.type("over", "1").press(page == Page.HOST ? "Drain" : "Start draining");
         return page == Page.HOST ? host : instance;
     }
 }
