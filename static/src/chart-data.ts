@@ -141,7 +141,8 @@ export function heightOf(value: number, top: number): number {
   return Math.round(size * (1 - value / top));
 }
 
-export function shape(tag: "svg" | "g" | "path" | "rect", className: string, attributes: Record<string, string | number>): SVGElement {
+/** Returns an SVG element. */
+export function shape(tag: string, className: string, attributes: Record<string, string | number>): SVGElement {
   const made = document.createElementNS("http://www.w3.org/2000/svg", tag);
   for (const [name, value] of Object.entries({ class: className, ...attributes })) made.setAttribute(name, String(value));
   return made;

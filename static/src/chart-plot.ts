@@ -1,6 +1,7 @@
 // Draws the large chart as SVG: its total or a line per node, and the events.
-import { type Data, element, format, heightOf, indexAt, type Lines, minuteTime, nodeColor, perStep, roundUp } from "./chart-data.ts";
-import { scaleSteps, secondTime, shape, shareOf, showFigure, size, timeAt, type Value } from "./chart-data.ts";
+import type { Data, Lines, Value } from "./chart-data.ts";
+import { element, format, heightOf, indexAt, minuteTime, nodeColor, perStep, roundUp, scaleSteps, secondTime } from "./chart-data.ts";
+import { shape, shareOf, showFigure, size, timeAt } from "./chart-data.ts";
 
 export class Chart {
   readonly figure: HTMLElement;
@@ -94,7 +95,8 @@ export class Chart {
     return this.data.marks.map((mark) => {
       const x = this.#x(mark.fromMs);
       if (mark.toMs === mark.fromMs) return shape("path", "chart-moment", { d: `M${x} 0V${size}` });
-      return shape("rect", mark.open ? "chart-band chart-open" : "chart-band", { x, width: Math.max(this.#x(mark.toMs) - x, 4), height: size });
+      const width = Math.max(this.#x(mark.toMs) - x, 4);
+      return shape("rect", mark.open ? "chart-band chart-open" : "chart-band", { x, width, height: size });
     });
   }
 

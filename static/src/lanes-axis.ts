@@ -55,10 +55,12 @@ interface Placed extends Label {
 export function drawEvents(box: HTMLElement, data: Data): void {
   const labels = group(data.marks);
   // The moments that share a label also share a line.
-  const shades = labels.flatMap(({ marks }) => marks.flatMap((mark, i) => {
-    if (mark.toMs > mark.fromMs) return spanOf(data, mark, mark.open ? "lane-open" : "lane-ended");
-    return i === 0 ? spanOf(data, mark, "lane-moment") : [];
-  }));
+  const moments = labels.map(({ marks }) => marks[0]!).filter(({ fromMs, toMs }) => fromMs === toMs);
+  const shades = [
+    ...moments.map((mark) => spanOf(data, mark, "lane-moment")),
+    ...union(data.marks.filter(({ fromMs, toMs, open }) => !open && toMs > fromMs)).map((period) => spanOf(data, period, "lane-ended")),
+    ...union(data.marks.filter(({ open }) => open)).map((period) => spanOf(data, period, "lane-open")),
+  ];
   box.querySelector(".lane-backdrop .lane-track")!.replaceChildren(...shades);
   const lane = box.querySelector<HTMLElement>(".lane-events")!;
   const track = lane.querySelector<HTMLElement>(".lane-track")!;
@@ -99,6 +101,17 @@ export function drawEvents(box: HTMLElement, data: Data): void {
 
 function byTime(marks: Mark[]): Mark[] {
   return [...marks].sort((a, b) => a.fromMs - b.fromMs);
+}
+
+/** Returns the periods in which any of the events lasted, so that overlapping shades don't add up. */
+function union(marks: Mark[]): Period[] {
+  const periods: Period[] = [];
+  for (const { fromMs, toMs } of byTime(marks)) {
+    const last = periods.at(-1);
+    if (last && fromMs <= last.toMs) last.toMs = Math.max(last.toMs, toMs);
+    else periods.push({ fromMs, toMs });
+  }
+  return periods;
 }
 
 function isNear(a: Mark, b: Mark): boolean {
@@ -148,7 +161,8 @@ function place(labels: Label[], data: Data, first: number, room: number, measure
       continue;
     }
     const joined = new Set([...placed.pop()!.marks, ...label.marks]);
-    waiting.push({ marks: data.marks.filter((mark) => joined.has(mark)), isCount: !data.marks.some((mark) => mark.open && joined.has(mark)) });
+    const marks = data.marks.filter((mark) => joined.has(mark));
+    waiting.push({ marks, isCount: !marks[0]!.open });
   }
   let limit = room;
   for (const label of [...placed].reverse()) {
@@ -163,7 +177,8 @@ function titleOf({ marks, isCount }: Label, many: string): string {
 }
 
 function firstLine(label: Label, many: string): HTMLElement {
-  return element("span", "", element("time", "", minuteTime.format(label.marks[0]!.fromMs)), " ", element("bdi", "lane-title", titleOf(label, many)), " ");
+  const time = element("time", "", minuteTime.format(label.marks[0]!.fromMs));
+  return element("span", "", time, " ", element("bdi", "lane-title", titleOf(label, many)), " ");
 }
 
 /** Returns what the first line of a label leaves out. Of the elections within its minute, only the last one is named. */

@@ -1,9 +1,11 @@
 // Draws one chart of the dashboard into its lane.
-import { type Data, element, format, heightOf, type Lines, roundUp, shape, shareOf, showFigure, size, timeAt, type Value } from "./chart-data.ts";
+import type { Data, Lines, Value } from "./chart-data.ts";
+import { element, format, heightOf, roundUp, shape, shareOf, showFigure, size, timeAt } from "./chart-data.ts";
 
 /** The lowest top of a scale, by unit. It keeps the noise of an idle server flat. */
 const lowestTops: Record<string, number> = { rate: 2, percent: 20, ms: 4, latency: 8, events: 4, "": 4 };
 
+/** A chart of the dashboard, with its figure, its track and the names at its end. */
 export class Lane {
   readonly figure: HTMLElement;
   readonly #unit: string;
@@ -54,7 +56,8 @@ export class Lane {
     const caption = this.figure.querySelector(".chart-figure")!;
     showFigure(caption, lines.figure, this.#unit, lines.figure === null ? "" : lines.label);
     caption.classList.toggle("failure", this.#isFailure && Boolean(lines.figure));
-    if (lines.partial && lines.figure !== null) caption.append(Object.assign(element("small", "lane-partial waiting", element("span", "", data.coverage)), { title: data.note }));
+    if (!lines.partial || lines.figure === null) return;
+    caption.appendChild(element("small", "lane-partial waiting", element("span", "", data.coverage))).title = data.note;
   }
 
   /** Shows the value of a point beside the crosshair. */
@@ -91,7 +94,8 @@ export class Lane {
     const last = values.length - 1;
     let names = hot.map(({ node, at }) => ({ node, value: nodes[node]![at.at(-1)!] ?? 0 }));
     if (this.#isStack && nodes.length > 1) {
-      names = nodes.flatMap((line, node) => (line[last] ? [{ node, value: (stacked(nodes.slice(node), values)[last] ?? 0) - line[last] / 2 }] : []));
+      const topOf = (node: number): number => stacked(nodes.slice(node), values)[last] ?? 0;
+      names = nodes.flatMap((line, node) => (line[last] ? [{ node, value: topOf(node) - line[last] / 2 }] : []));
     }
     const end = this.figure.querySelector<HTMLElement>(".lane-end")!;
     end.replaceChildren();

@@ -63,7 +63,10 @@ func metrics(w *cluster.ChartTexts) []metric {
 		{Chart: machine("cpu", w.CPU, w.CPU, w.CPUHelp, cluster.Percent, w.Highest), total: highest, hotAbove: 50},
 		{Chart: machine("rss", w.Memory, w.Memory, w.MemoryHelp, cluster.Bytes, w.Highest), total: highest, hotAbove: 512 << 20},
 		{Chart: machine("fsync_p99", w.Fsync, w.FsyncShort, w.FsyncHelp, cluster.Latency, w.Highest), total: highest, hotAbove: 20},
-		{Chart: machine("round_trip", w.RoundTrip, w.RoundTripShort, w.RoundTripHelp, cluster.Millis, w.Highest), total: highest, hotAbove: 20},
+		{
+			Chart: machine("round_trip", w.RoundTrip, w.RoundTripShort, w.RoundTripHelp, cluster.Millis, w.Highest),
+			total: highest, hotAbove: 20,
+		},
 		{Chart: machine("disk_free", w.Disk, "", w.DiskHelp, cluster.Bytes, w.Lowest), total: lowest},
 	}
 }

@@ -82,7 +82,8 @@ func (v *view) wall() cluster.Wall {
 	if v.Ctx.Query("wall") != "" && selected.isLive() {
 		return cluster.Wall{IsOn: true, Switch: components.Tab{Href: page.PathCluster + selected.query(), Text: w.LeaveWall}}
 	}
-	return cluster.Wall{Switch: components.Tab{Href: page.PathCluster + period{name: cmp.Or(selected.name, "1h")}.query("wall", "1"), Text: w.Wall}}
+	live := period{name: cmp.Or(selected.name, defaultRange)}
+	return cluster.Wall{Switch: components.Tab{Href: page.PathCluster + live.query("wall", "1"), Text: w.Wall}}
 }
 
 // problems returns the findings that the headline doesn't state. A node that is down gets a card. Other nodes with the same

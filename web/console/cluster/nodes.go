@@ -78,7 +78,7 @@ func status(w *cluster.Texts, m cluster.Member) string {
 	case problem == w.Degraded:
 		problem = cmp.Or(m.Reason, problem)
 	}
-	if m.Role == w.Follower {
+	if m.Role == w.Follower || m.Role == w.Candidate {
 		return problem
 	}
 	return dotted(m.Role, problem)
@@ -106,7 +106,8 @@ func (v *view) node(s *clusterview.State, a *clusterquery.Answer[clusterquery.No
 	if lag := s.Lag(n); lag >= minShownLag || lag > 0 && m.State.Kind != cluster.Healthy {
 		out.Lag = i18n.Fill(cluster.ChartTextsIn(v.Words).Behind, v.number(lag))
 	}
-	out.Facts = slices.Concat(out.Facts, []components.Fact{{Name: w.Uptime, Value: uptime}}, v.figures(s, n), v.roundTrips(s, n), v.facts(s, a))
+	out.Facts = append(out.Facts, components.Fact{Name: w.Uptime, Value: uptime})
+	out.Facts = slices.Concat(out.Facts, v.figures(s, n), v.roundTrips(s, n), v.facts(s, a))
 	return out
 }
 

@@ -19,6 +19,9 @@ const (
 	maxAgeMs    = int64(24 * time.Hour / time.Millisecond)
 )
 
+// defaultRange names the period that charts show unless the address selects another one.
+const defaultRange = "1h"
+
 // period is the time that charts show. One with a name ends now, and moves on. The others were zoomed into.
 type period struct {
 	series.Period
@@ -60,10 +63,11 @@ func (v *view) period() period {
 		return v.fixedPeriod(fromMs, toMs)
 	}
 	all := v.livePeriods()
-	if i := slices.IndexFunc(all, func(p period) bool { return p.name == v.Ctx.Query("range") }); i >= 0 {
+	named := func(name string) int { return slices.IndexFunc(all, func(p period) bool { return p.name == name }) }
+	if i := named(v.Ctx.Query("range")); i >= 0 {
 		return all[i]
 	}
-	return all[2]
+	return all[named(defaultRange)]
 }
 
 // fixedPeriod returns the nearest period that has a permitted length, and ends within the last day.
