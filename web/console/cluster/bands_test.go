@@ -172,9 +172,9 @@ func TestHotNodeIsHighAndTwiceTheOthers(t *testing.T) {
 		lines  lines
 		want   string
 	}{
-		"high and twice the others":  {"cpu", lines{steady(10), steady(12), {9, 60, 60, 60, 65}}, "[{2 [1 2 3 4] 65}]"},
-		"no longer hot":              {"cpu", lines{steady(10), steady(12), {60, 60, 60, 60, 9}}, "[{2 [0 1 2 3] NaN}]"},
-		"one other node is down":     {"cpu", lines{steady(10), steady(none), steady(60)}, "[{2 [0 1 2 3 4] 60}]"},
+		"high and twice the others":  {"cpu", lines{steady(10), steady(12), {9, 60, 60, 60, 65}}, "[{2 [4] 65}]"},
+		"no longer hot":              {"cpu", lines{steady(10), steady(12), {60, 60, 60, 60, 9}}, "[{2 [0 1 2] NaN}]"},
+		"one other node is down":     {"cpu", lines{steady(10), steady(none), steady(60)}, "[{2 [0 1 2 4] 60}]"},
 		"a short peak":               {"cpu", lines{steady(10), steady(12), {9, 9, 9, 90, 90}}, "[]"},
 		"twice the others, but idle": {"cpu", lines{steady(2), steady(3), steady(45)}, "[]"},
 		"all are busy":               {"cpu", lines{steady(50), steady(60), steady(100)}, "[]"},
@@ -186,7 +186,11 @@ func TestHotNodeIsHighAndTwiceTheOthers(t *testing.T) {
 		"more free space":            {"disk_free", lines{steady(1 << 30), steady(1 << 40)}, "[]"},
 	} {
 		m := &all[slices.IndexFunc(all, func(m metric) bool { return m.Name == c.metric })]
-		if got := fmt.Sprint(m.hotNodes(c.lines, 5000, true)); got != c.want {
+		var nodes []clusterquery.NodeHistory
+		for _, line := range c.lines {
+			nodes = append(nodes, history(m, true, 0, line...))
+		}
+		if got := fmt.Sprint(m.hotNodes(c.lines, m.recentSamples(nodes), 5000)); got != c.want {
 			t.Errorf("%s: hot nodes = %s, want %s", name, got, c.want)
 		}
 	}

@@ -161,7 +161,11 @@ func (v *view) series() error {
 	for _, m := range v.visibleMetrics() {
 		if names == "" || strings.Contains(","+names+",", ","+m.Name+",") {
 			lines := m.chart(w, shown, axis, nodes)
-			lines.Hot = m.hotNodes(lines.Nodes, data.StepMs, data.Live)
+			var recent []series.Values
+			if data.Live {
+				recent = m.recentSamples(nodes)
+			}
+			lines.Hot = m.hotNodes(lines.Nodes, recent, data.StepMs)
 			lines.Partial = data.Coverage != "" && m.Name != "failing" // the leader counts the instances of all nodes
 			data.Series = append(data.Series, lines)
 		}
