@@ -155,7 +155,9 @@ func TestEditorSeesWholeClusterWithoutActions(t *testing.T) {
 	await.Until(t, func() error {
 		data, got := anna.charts("/console/cluster"), map[string]string{}
 		for _, n := range data.Nodes {
-			got[n.Name] = n.Band[len(n.Band)-1].Kind
+			for _, part := range n.Band {
+				got[n.Name] = part.Kind
+			}
 		}
 		want := map[string]string{
 			here.Members().Self().Addr(): "leads", gone: "down", sites[(lead+2)%3].Members().Self().Addr(): "follows",
