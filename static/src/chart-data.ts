@@ -1,4 +1,5 @@
 // The data of the cluster's charts, and what the dashboard and the large chart share to draw it.
+import { noteAnswer, noteAsked } from "./following.ts";
 import { released } from "./steady.ts";
 
 export type Value = number | null;
@@ -50,8 +51,8 @@ export interface Mark extends Period {
 const refreshMs = 5_000;
 const timeoutMs = 15_000;
 
-/** Loads the data regularly while the page is visible. After a failure, `show` is called without data. */
-export function follow(url: string, extendsSession: boolean, show: (data?: Data) => void): void {
+/** Loads the data of a box regularly while the page is visible. After a failure, `show` is called without data. */
+export function follow(box: Element, url: string, extendsSession: boolean, show: (data?: Data) => void): void {
   const headers = { Accept: "application/json", ...(extendsSession ? {} : { "Nacre-By-Timer": "true" }) };
   let loading = false;
 
@@ -67,7 +68,10 @@ export function follow(url: string, extendsSession: boolean, show: (data?: Data)
   async function refresh(): Promise<void> {
     if (document.hidden || loading) return;
     loading = true;
+    noteAsked(box);
     const data = await load();
+    noteAnswer(box, data ? "current" : "failed");
+    box.classList.toggle("charts-failed", !data);
     await released();
     loading = false;
     show(data);

@@ -58,8 +58,7 @@ export function mountChart(box: HTMLElement): void {
     fade();
   });
   values.addEventListener("toggle", listValues);
-  follow(box.dataset.chart ?? "", false, (data) => {
-    box.classList.toggle("charts-failed", !data);
+  follow(box, box.dataset.chart ?? "", false, (data) => {
     box.querySelector(".chart-note")!.textContent = data?.note ?? box.dataset.failed ?? "";
     if (data) draw(data);
   });

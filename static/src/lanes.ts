@@ -105,8 +105,7 @@ export function mountLanes(box: HTMLElement): void {
   void document.fonts.ready.then(draw);
 
   // Nobody touches a wall screen, so its refreshes keep the session from timing out.
-  follow(box.dataset.lanes ?? "", wall !== null, (fresh) => {
-    box.classList.toggle("charts-failed", !fresh);
+  follow(box, box.dataset.lanes ?? "", wall !== null, (fresh) => {
     note.textContent = fresh ? `${fresh.coverage ? "* " : ""}${fresh.note}` : (box.dataset.failed ?? "");
     if (!fresh) return;
     data = fresh;

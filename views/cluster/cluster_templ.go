@@ -865,7 +865,7 @@ func lanes(m *Model) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 69, "</a> <b class=\"chart-figure\" translate=\"no\"></b></figcaption><div class=\"lane-track\" aria-hidden=\"true\"></div><div class=\"lane-end\" translate=\"no\"></div></figure>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 69, "</a> <b class=\"chart-figure\" translate=\"no\"></b></figcaption><div class=\"lane-track\" aria-hidden=\"true\" translate=\"no\"></div><div class=\"lane-end\" translate=\"no\"></div></figure>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
