@@ -149,6 +149,11 @@ func (v *view) series() error {
 		return err
 	}
 	members := clusterview.Members(v.Request, s)
+	for i := range members {
+		if m := &members[i]; m.ID == s.Here.ID && m.State.Kind == cluster.Down { // it is out of the cluster, but it runs
+			m.State.Kind = cluster.Degraded
+		}
+	}
 	nodes, err := v.histories(members)
 	if err != nil {
 		return err
