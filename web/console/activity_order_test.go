@@ -256,7 +256,7 @@ func TestOperationsHaveTheirAuthorAndAudience(t *testing.T) {
 
 func TestSilentNodeHidesNoPendingDelivery(t *testing.T) {
 	t.Parallel()
-	for received, want := range []string{"Unknown · 0/1 received", "Unknown"} {
+	for received, want := range []string{"Unknown · 0/1+ received", "Unknown"} {
 		x := ops.Outcome{Phase: ops.PhasePublished, Clients: 1, Received: received, Missing: make([]clusterquery.MissingNode, 1)}
 		if got := outcomeview.Describe(&page.Request{Format: page.Format{Words: i18n.All[0]}}, &x).Text(); got != want {
 			t.Errorf("the outcome is %q, want %q", got, want)

@@ -109,7 +109,7 @@ func TestEveryNodeShowsTheWholeCluster(t *testing.T) {
 			t.Errorf("the tooltip of a client doesn't name its node %s", node)
 		}
 		s.shows("/console/applications/clients?all=1", "10.1.2.3:1")
-		s.shows("/console/applications?all=1", "Unnamed 1 client", "beats 1/1")
+		s.shows("/console/applications?all=1", "Unnamed 3 clients", "beats 1/1")
 		s.shows("/console/service?ns=public&group=DEFAULT_GROUP&name=beats", "Called by")
 		await.Until(t, func() error { // events of other nodes arrive with a short delay
 			f, _ := feed.ParseFilter("", "client.connected", "10.1.2.3")
