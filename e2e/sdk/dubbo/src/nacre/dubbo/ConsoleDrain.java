@@ -4,6 +4,7 @@ import static nacre.sdk.Checks.LIMIT;
 import static nacre.sdk.Checks.same;
 import static nacre.sdk.Checks.until;
 
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -26,12 +27,12 @@ final class ConsoleDrain {
         Browser browser = new Browser(server);
         try (Traffic traffic = new Traffic()) {
             until(LIMIT, traffic.callers(), () -> traffic.callersOf(provider.name()));
-            String status = drain(browser, page, hostOf(server, provider), provider.port());
+            String path = drain(browser, page, hostOf(server, provider), provider.port());
             meanwhile.run();
             until(2 * LIMIT, CAN_STOP, () -> {
                 Thread.sleep(500); // as often as an open page refreshes
-                String text = browser.open(status).text();
-                return text.contains(CAN_STOP) ? CAN_STOP : text;
+                String text = browser.open(path).text();
+                return text.toLowerCase(Locale.ROOT).contains(CAN_STOP) ? CAN_STOP : text;
             });
             same("callers of the drained provider: " + traffic.callersOf(provider.name()), "callers of the drained provider: []");
             provider.process().destroyForcibly().waitFor();
@@ -45,18 +46,21 @@ final class ConsoleDrain {
         return address.matcher(server.get("/nacre/v1/naming/instances?service=greeter")).results().findFirst().orElseThrow().group(1);
     }
 
-    /** Starts the drain, and returns the path of the page that says when the provider can be stopped. */
+    /** Starts the drain, and returns the path of its page. */
     private static String drain(Browser browser, Page page, String ip, int port) throws Exception {
-        String instance = "/console/instance" + ONE_SERVICE + "&cluster=DEFAULT&ip=" + ip + "&port=" + port;
-        String host = "/console/services/host?ip=" + ip;
-        String row = ip + ":" + port;
-        Browser form = switch (page) {
-            case INSTANCE -> browser.open(instance).type("wait", "0");
-            case APPLICATION -> browser.open("/console/application?name=greeter").press("Drain: " + row).type("wait", "0");
-            case SERVICE -> browser.open("/console/service" + ONE_SERVICE).tick(row).press("Drain\u2026").type("wait", "0");
-            case HOST -> browser.open(host).type("wait", "0");
+        String path = switch (page) {
+            case HOST -> "/console/services/host?ip=" + ip;
+            case INSTANCE -> "/console/instance" + ONE_SERVICE + "&cluster=DEFAULT&ip=" + ip + "&port=" + port;
+            case APPLICATION -> "/console/application?name=greeter";
+            case SERVICE -> "/console/service" + ONE_SERVICE;
         };
-        form.type("over", "1").press(page == Page.HOST ? "Drain" : "Start draining");
-        return page == Page.HOST ? host : instance;
+        browser.open(path);
+        if (page == Page.APPLICATION) { // these two pages are alike, so one uses the row's menu, and the other its checkbox
+            browser.press("Drain: " + ip + ":" + port);
+        } else if (page == Page.SERVICE) {
+            browser.tick(ip + ":" + port).press("Drain\u2026");
+        }
+        browser.type("over", "1").type("wait", "0").press(page == Page.HOST ? "Drain" : "Start draining");
+        return path;
     }
 }
