@@ -17,7 +17,7 @@ const (
 	shopQuery         = "?ns={ns}&group=DEFAULT_GROUP&name=shop"
 	shopPage          = "/console/service" + shopQuery
 	shopInstancePage  = "/console/instance" + shopQuery + "&ip={ip}&port=80"
-	shopRow           = "cluster=DEFAULT&ip={ip}&port=80"
+	shopRow           = "cluster=DEFAULT&ip={ip}&port=80&group=DEFAULT_GROUP&name=shop&ns={ns}"
 	shopHostPage      = "/console/services/host?ip={ip}"
 
 	instancesForm = "/console/service/instances"
