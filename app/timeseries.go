@@ -16,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/finding"
 	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/base/platform"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/telemetry/metrics"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 )
@@ -41,9 +42,16 @@ func (s *monitoring) openSeries() *series.Series {
 
 // recordSeries samples the time series, and writes them to the data folder regularly and when ctx ends.
 func (s *monitoring) recordSeries(ctx context.Context) (runErr error) {
+	path, failing := filepath.Join(s.settings.DataDir, seriesFile), false
+	if s.tuning.Backfill != nil {
+		recount := func(ctx context.Context) { s.processes.store(s.nodes.CountProcesses(ctx)) }
+		s.tuning.Backfill(ctx, series.Backfill{Series: s.series, Recount: recount, CopyPeers: s.nodes.CopyHistories})
+		if ctx.Err() != nil {
+			return s.series.Save(path)
+		}
+	}
 	ended := make(chan error)
 	go func() { ended <- s.series.Run(ctx) }()
-	path, failing := filepath.Join(s.settings.DataDir, seriesFile), false
 	tick := time.NewTicker(seriesInterval)
 	defer tick.Stop()
 	for running := true; running; {
@@ -70,7 +78,7 @@ func (s *monitoring) timeSeries() *series.Series {
 	}
 	changes, pushes, fsync := s.metrics.ChangeSeconds(), s.metrics.PushSeconds(), s.metrics.FsyncSeconds()
 	cpuMicros := series.Rate(func() uint64 { return uint64(platform.CPUTime().Microseconds()) })
-	return series.New(cmp.Or(s.tuning.ChartClock, s.clock), []series.Source{
+	return series.New(s.clock, []series.Source{
 		{Name: "publishes", Unit: series.PerSecond, Read: series.Rate(func() uint64 { return s.configs.WriteStats().Published })},
 		{Name: "publish_p50", Unit: "ms", Read: ms(.5, changes)},
 		{Name: "publish_p99", Unit: "ms", Read: ms(.99, changes)},
@@ -166,12 +174,16 @@ func (s *monitoring) failingInstances() float64 {
 // processCounts has the latest results of countProcesses.
 type processCounts struct{ local, cluster atomic.Int64 }
 
+func (p *processCounts) store(count clusterquery.ProcessCount) {
+	p.local.Store(int64(count.Local))
+	p.cluster.Store(int64(count.Cluster))
+}
+
 // countProcesses counts the clients for the charts until ctx ends. The more there are, the less often.
 func (s *monitoring) countProcesses(ctx context.Context) error {
 	for {
 		count := s.nodes.CountProcesses(ctx)
-		s.processes.local.Store(int64(count.Local))
-		s.processes.cluster.Store(int64(count.Cluster))
+		s.processes.store(count)
 		rest := time.Duration(count.Connections+count.Subscriptions/10) * 2 * time.Millisecond
 		select {
 		case <-ctx.Done():

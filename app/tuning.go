@@ -2,9 +2,10 @@ package app
 
 import (
 	"cmp"
+	"context"
 	"time"
 
-	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 )
 
 // Tuning has the options that only tests and the demo set. Zero values select what a real server uses.
@@ -29,9 +30,8 @@ type Tuning struct {
 	// PasswordCost is the bcrypt cost of new password hashes.
 	PasswordCost int
 
-	// ChartClock, if set, replaces Options.Clock for the samples of the charts. The demo needs it, because the demo moves
-	// its clock forward, and the charts would show each jump as downtime.
-	ChartClock clock.Clock
+	// Backfill, if set, runs before the server takes its first sample for the charts. It must return when its context ends.
+	Backfill func(context.Context, series.Backfill)
 	// A request on Record makes the server store incidents and events at once.
 	Record <-chan chan<- error
 	// Fatal ends the process after a failure that leaves the state on disk unknown. Default: log the error and

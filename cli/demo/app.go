@@ -5,7 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
+	"strconv"
 	"sync"
+	"time"
 
 	"go.yaml.in/yaml/v4"
 
@@ -119,7 +122,11 @@ func (a *app) serveHealth(w http.ResponseWriter, _ *http.Request) {
 	fmt.Fprintln(w, "ok")
 }
 
-// stayConnected runs a session on one node after the other, until ctx ends.
+// reconnectDelay is how long an application waits before it tries the next node.
+const reconnectDelay = 100 * time.Millisecond
+
+// stayConnected runs a session on one node after the other, until ctx ends. If a node redirects the client, it goes
+// at once to the node that was named.
 func (a *app) stayConnected(ctx context.Context, nodes []*node, first int, module string, session func(context.Context, *connection) error) {
 	for i := first; ctx.Err() == nil; i++ {
 		c, err := connect(ctx, loopback(nodes[i%len(nodes)].port+grpcOffset), a, module)
@@ -128,7 +135,12 @@ func (a *app) stayConnected(ctx context.Context, nodes []*node, first int, modul
 			c.close()
 		}
 		a.setProblem(module, err)
-		sleep(ctx, retryInterval)
+		named := slices.IndexFunc(nodes, func(n *node) bool { return c != nil && c.redirectPort == strconv.Itoa(n.port) })
+		if named >= 0 {
+			i = named - 1
+			continue
+		}
+		sleep(ctx, reconnectDelay)
 	}
 }
 
@@ -208,15 +220,17 @@ func (a *app) register(ctx context.Context, c *connection) error {
 	if !a.unchecked {
 		metadata["nacre.health.path"] = "/health"
 	}
-	_, err := c.call(ctx, "InstanceRequest", object{
-		"namespace": a.namespace, "groupName": resource.DefaultGroup, "serviceName": a.name, "type": "registerInstance",
-		"instance": object{
-			"ip": a.ip, "port": a.port, "weight": 1, "healthy": true, "enabled": true, "ephemeral": true, "clusterName": "DEFAULT",
-			"metadata": metadata,
-		},
-	})
-	if err != nil {
-		return err
+	for _, name := range a.provided() {
+		_, err := c.call(ctx, "InstanceRequest", object{
+			"namespace": a.namespace, "groupName": resource.DefaultGroup, "serviceName": name, "type": "registerInstance",
+			"instance": object{
+				"ip": a.ip, "port": a.port, "weight": 1, "healthy": true, "enabled": true, "ephemeral": true, "clusterName": "DEFAULT",
+				"metadata": metadata,
+			},
+		})
+		if err != nil {
+			return err
+		}
 	}
 	for _, name := range a.calls {
 		request := object{"namespace": a.namespace, "groupName": resource.DefaultGroup, "serviceName": name, "subscribe": true}

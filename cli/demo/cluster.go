@@ -92,12 +92,22 @@ func (c *cluster) start(ctx context.Context, ago time.Duration) error {
 			return err
 		}
 	}
+	return c.chooseConsole(ctx)
+}
+
+// chooseConsole waits until all nodes are ready, and lets a follower serve the visitor.
+func (c *cluster) chooseConsole(ctx context.Context) error {
 	c.console = c.nodes[0]
 	leader, err := c.awaitHealthy(ctx)
 	if leader == c.console {
 		c.console = c.nodes[1]
 	}
 	return err
+}
+
+// running returns the nodes whose processes haven't ended.
+func (c *cluster) running() []*node {
+	return slices.DeleteFunc(slices.Clone(c.nodes), func(n *node) bool { return n.failure() != nil })
 }
 
 func (c *cluster) writeSettings(n *node, members []string) error {

@@ -16,9 +16,9 @@ import (
 
 const (
 	callTimeout = 10 * time.Second
-	// syncInterval is how often an idle connection sends a request. It is shorter than the 20 seconds of silence after
-	// which the server probes whether a client is still alive.
-	syncInterval = 15 * time.Second
+	// syncInterval is how often an idle connection sends a request, on average. The times vary, so that the load is even
+	// although all applications start at once.
+	syncInterval = 5 * time.Second
 	// maxMessage leaves room for the largest configuration as JSON.
 	maxMessage = 64 << 20
 )
@@ -33,6 +33,8 @@ type connection struct {
 	// notified signals that the server has accepted the connection, or that a configuration has changed.
 	notified chan struct{}
 	ended    chan struct{}
+	// redirectPort is the HTTP port of the node to which the server has sent the client, if any. Read it only after `ended`.
+	redirectPort string
 }
 
 // connect opens a connection for the module "config" or "naming". The caller must close it.
@@ -74,7 +76,7 @@ func (c *connection) close() {
 	<-c.ended
 }
 
-// wait returns after a notification or syncInterval. It reports whether the connection is still open.
+// wait returns after a notification or about syncInterval. It reports whether the connection is still open.
 func (c *connection) wait(ctx context.Context) bool {
 	select {
 	case <-ctx.Done():
@@ -82,7 +84,7 @@ func (c *connection) wait(ctx context.Context) bool {
 	case <-c.ended:
 		return false
 	case <-c.notified:
-	case <-time.After(syncInterval):
+	case <-time.After(time.Duration(vary(float64(syncInterval), .9))):
 	}
 	return true
 }
@@ -97,6 +99,7 @@ func (c *connection) receive() {
 		}
 		m, err := decode(raw)
 		if err != nil || m.kind == "ConnectResetRequest" {
+			c.redirectPort = m.ServerPort
 			return
 		}
 		response := strings.TrimSuffix(m.kind, "Request") + "Response"
@@ -124,6 +127,7 @@ type message struct {
 	RequestID, Message    string
 	ResultCode, ErrorCode int
 	Content, MD5          string
+	ServerPort            string
 	ChangedConfigs        []struct{ DataID string }
 }
 

@@ -1,6 +1,6 @@
 // Package demo has the command that shows Nacre on a temporary cluster. The nodes are ordinary servers in child processes.
-// The demo sets their clocks back to create several days of history for a sample shop. Otherwise, it controls the nodes
-// through their settings, APIs and login form.
+// The demo sets their clocks back to create several days of history for a sample shop, and gives them the charts of that
+// history. Otherwise, it controls the nodes through their settings, APIs and login form.
 package demo
 
 import (

@@ -84,6 +84,20 @@ func (n *node) kill() {
 	}
 }
 
+// stop ends the process in an orderly way, and waits for that.
+func (n *node) stop(ctx context.Context) error {
+	// The write fails only if the node has exited.
+	_, _ = fmt.Fprintln(n.orders, orderStop)
+	select {
+	case <-n.exited:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(waitLimit):
+		return fmt.Errorf("node %d doesn't stop", n.number)
+	}
+}
+
 // failure returns an error if the process has ended.
 func (n *node) failure() error {
 	select {
@@ -122,13 +136,11 @@ func runNode(env *command.Env, file string, ago time.Duration) error {
 	ctx, stop := context.WithCancel(env.Context())
 	defer stop()
 	stopped := make(chan error, 1)
-	now := new(pastClock)
-	now.ago.Store(int64(ago))
-	record := make(chan chan<- error)
-	go func() { stopped <- env.ServeDemo(ctx, s, log, level, now, record) }()
+	c := newControls(ago, stop)
+	go func() { stopped <- env.ServeDemo(ctx, s, log, level, &c.now, c.record, c.backfill) }()
 	orphaned := make(chan struct{})
 	go func() {
-		followOrders(env.Stdin, env.ChildStdout(), now, record)
+		c.followOrders(ctx, env.Stdin, env.ChildStdout())
 		close(orphaned)
 	}()
 

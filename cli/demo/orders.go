@@ -10,36 +10,88 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 )
 
-// The demo sends commands ("orders") to the standard input of its nodes, one per line. orderRecord makes a node store
-// incidents and events at once. A duration, such as "2h", sets the node's clock that far behind the machine's clock. The
-// node replies with an empty line or with an error message.
-const orderRecord = "record"
+// The demo sends commands ("orders") to the standard input of its nodes, one per line. A duration, such as "2h", sets the
+// node's clock that far behind the machine's clock. The node replies with an empty line or with an error message.
+const (
+	// orderRecord makes a node store incidents and events at once.
+	orderRecord = "record"
+	// orderStop makes a node put its past into its charts, and shut down.
+	orderStop = "stop"
+	// orderFill makes a node put its past into its charts, and take its own samples from then on.
+	orderFill = "fill"
+	// orderCopy makes a node fetch the charts of the other nodes at once.
+	orderCopy = "copy"
+)
 
 // pastClock is a clock that runs behind the machine's clock by an adjustable duration.
 type pastClock struct{ ago atomic.Int64 }
 
 func (c *pastClock) Now() time.Time { return clock.System{}.Now().Add(-time.Duration(c.ago.Load())) }
 
+// controls lets the demo steer the server in a node's process.
+type controls struct {
+	now    pastClock
+	record chan chan<- error
+	stop   context.CancelFunc
+	// backfill is nil for a node that starts in the present, and so has no past to put into its charts.
+	backfill func(context.Context, series.Backfill)
+	handover chartsHandover
+	charts   *pastCharts
+	isInPast bool
+}
+
+func newControls(ago time.Duration, stop context.CancelFunc) *controls {
+	c := &controls{record: make(chan chan<- error), stop: stop, isInPast: ago > 0}
+	c.now.ago.Store(int64(ago))
+	if c.isInPast {
+		c.handover = chartsHandover{opened: make(chan *pastCharts, 1), filled: make(chan struct{})}
+		c.backfill = c.handover.hold
+	}
+	return c
+}
+
+// follow executes one command.
+func (c *controls) follow(ctx context.Context, order string) error {
+	if c.isInPast && c.charts == nil {
+		c.charts = <-c.handover.opened
+	}
+	switch order {
+	case orderRecord:
+		result := make(chan error, 1)
+		c.record <- result
+		if c.isInPast {
+			c.charts.Recount(ctx)
+		}
+		return <-result
+	case orderStop:
+		c.charts.fill(c.now.Now())
+		c.stop()
+	case orderFill:
+		c.charts.fill(c.now.Now())
+		c.isInPast = false
+		close(c.handover.filled)
+	case orderCopy:
+		c.charts.CopyPeers(ctx)
+	default:
+		ago, err := time.ParseDuration(order)
+		if err != nil {
+			return err
+		}
+		c.charts.read(c.now.Now())
+		c.now.ago.Store(int64(ago))
+	}
+	return nil
+}
+
 // followOrders runs in a node's process. It executes the commands that the demo writes to `in`, and answers each on `out`,
 // until `in` is closed.
-func followOrders(in io.Reader, out io.Writer, now *pastClock, record chan<- chan<- error) {
-	follow := func(order string) error {
-		if order == orderRecord {
-			result := make(chan error, 1)
-			record <- result
-			return <-result
-		}
-		ago, err := time.ParseDuration(order)
-		if err == nil {
-			now.ago.Store(int64(ago))
-		}
-		return err
-	}
+func (c *controls) followOrders(ctx context.Context, in io.Reader, out io.Writer) {
 	for lines := bufio.NewScanner(in); lines.Scan(); {
 		reply := ""
-		if err := follow(lines.Text()); err != nil {
+		if err := c.follow(ctx, lines.Text()); err != nil {
 			reply = err.Error()
 		}
 		fmt.Fprintln(out, reply)
@@ -86,10 +138,10 @@ func (n *node) awaitReply(ctx context.Context) (string, error) {
 	}
 }
 
-// orderAll sends a command to all nodes. It retries after errors, because a node can't store incidents and events during
+// orderAll sends a command to all running nodes. It retries after errors, because a node can't store incidents and events during
 // an election.
 func (c *cluster) orderAll(ctx context.Context, order string) error {
-	for _, n := range c.nodes {
+	for _, n := range c.running() {
 		if err := retry(ctx, func(ctx context.Context) error { return n.order(ctx, order) }); err != nil {
 			return err
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"time"
 
@@ -33,6 +34,9 @@ func (s *script) playPast(ctx context.Context) error {
 	p.today()
 	p.at(0)
 	p.observe(nil)
+	p.do(func() error { return p.nodes.orderAll(ctx, orderFill) })
+	p.do(func() error { return p.nodes.orderAll(ctx, orderCopy) })
+	p.do(func() error { return p.nodes.chooseConsole(ctx) })
 	return p.err
 }
 
@@ -65,6 +69,8 @@ func (p *past) today() {
 	p.failAndUndo()
 	p.at(34 * time.Minute)
 	p.loseInstance()
+	p.at(27 * time.Minute)
+	p.restartLeader()
 	p.at(21 * time.Minute)
 	p.drainHost()
 	p.at(15 * time.Minute)
@@ -193,7 +199,9 @@ func (p *past) at(ago time.Duration) {
 
 func (p *past) after(d time.Duration) { p.at(p.ago - d) }
 
+// edit sends each change to another node, as a load balancer would.
 func (p *past) edit(namespace string, e edit) {
+	p.nodes.console = p.nodes.nodes[p.nodes.console.number%nodeCount]
 	p.do(func() error {
 		_, err := e.send(p.ctx, p.nodes, namespace)
 		return err
@@ -248,11 +256,16 @@ func (p *past) restart(apps []*app) {
 	p.observe(nil)
 }
 
-// observe waits until every node lists all instances of Production except the instances in `down`. It then makes the nodes
+// observe waits until every running node lists all instances of Production except the instances in `down`. It then makes the nodes
 // store the resulting incidents and events.
 func (p *past) observe(down []*app) {
-	want := len(p.users(commonFile)) - len(down)
-	for _, n := range p.nodes.nodes {
+	want := 0
+	for _, a := range p.users(commonFile) {
+		if !slices.Contains(down, a) {
+			want += len(a.provided())
+		}
+	}
+	for _, n := range p.nodes.running() {
 		p.do(func() error {
 			return retry(p.ctx, func(ctx context.Context) error {
 				var answer struct{ Services []struct{ Instances int } }

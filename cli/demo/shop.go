@@ -20,6 +20,8 @@ const (
 	commonFile, databaseFile, queueFile   = "common.yml", "shared-db.yml", "shared-mq.yml"
 	ordersFile, gatewayFile, shippingFile = "orders.yml", "gateway.yml", "shipping.yml"
 	checkoutFile, pricesFile              = "checkout.yml", "catalog-prices.json"
+
+	stockService, reservationService, warehouseService = "StockService", "ReservationService", "WarehouseService"
 )
 
 // contents has the configurations with which the shop starts. {stage}, {level} and {secret} differ between the stages.
@@ -32,6 +34,8 @@ type service struct {
 	name, description, owner string
 	// replicas is the number of instances in production. Staging has one.
 	replicas int
+	// provides lists the services that each instance registers at its address. By default, that is one with the application's name.
+	provides []string
 	calls    []string
 	// extra lists the configurations that the application reads in addition to its own file and commonFile.
 	extra []string
@@ -42,18 +46,29 @@ type service struct {
 func services() []service {
 	return []service{
 		{name: "accounts", description: "Customers and logins", owner: "identity", replicas: 3, calls: []string{"mailer"}},
-		{name: "cart", description: "Shopping carts", owner: "checkout", replicas: 4, calls: []string{"catalog", "stock"}},
-		{name: "catalog", description: "Products and prices", owner: "storefront", replicas: 4, calls: []string{"stock"}, extra: []string{pricesFile}},
-		{name: "checkout", description: "From cart to order", owner: "checkout", replicas: 4, calls: []string{"cart", "orders", "payments"}},
+		{name: "cart", description: "Shopping carts", owner: "checkout", replicas: 4, calls: []string{"catalog", stockService}},
+		{name: "catalog", description: "Products and prices", owner: "storefront", replicas: 4, calls: []string{stockService}, extra: []string{pricesFile}},
+		{name: "checkout", description: "From cart to order", owner: "checkout", replicas: 4, calls: []string{"cart", "orders", "payments", reservationService}},
 		{name: "gateway", description: "Routes and rate limits", owner: "platform", replicas: 4, calls: []string{"accounts", "cart", "catalog", "checkout", "invoices", "orders", "search"}},
 		{name: "invoices", description: "Invoices and taxes", owner: "finance", replicas: 2, calls: []string{"mailer", "orders"}, extra: []string{queueFile}},
 		{name: "mailer", description: "Mail to customers", owner: "platform", replicas: 2, extra: []string{queueFile}, unchecked: true},
-		{name: "orders", description: "Orders and returns", owner: "checkout", replicas: 6, calls: []string{"accounts", "payments", "shipping", "stock"}, extra: []string{databaseFile, queueFile}},
+		{name: "orders", description: "Orders and returns", owner: "checkout", replicas: 6, calls: []string{"accounts", "payments", "shipping", stockService, reservationService}, extra: []string{databaseFile, queueFile}},
 		{name: "payments", description: "Payment providers and refunds", owner: "finance", replicas: 4, extra: []string{databaseFile}},
 		{name: "search", description: "Product search", owner: "storefront", replicas: 3, calls: []string{"catalog"}},
-		{name: "shipping", description: "Carriers and labels", owner: "warehouse", replicas: 2, calls: []string{"stock"}, extra: []string{queueFile}},
-		{name: "stock", description: "Stock levels and reservations", owner: "warehouse", replicas: 3, extra: []string{databaseFile}},
+		{name: "shipping", description: "Carriers and labels", owner: "warehouse", replicas: 2, calls: []string{warehouseService}, extra: []string{queueFile}},
+		{
+			name: "stock", description: "Stock levels and reservations", owner: "warehouse", replicas: 3, extra: []string{databaseFile},
+			provides: []string{stockService, reservationService, warehouseService},
+		},
 	}
+}
+
+// provided returns the names of the services that the application registers.
+func (s service) provided() []string {
+	if s.provides == nil {
+		return []string{s.name}
+	}
+	return s.provides
 }
 
 func (s service) file() string { return s.name + ".yml" }

@@ -124,21 +124,23 @@ func (s *script) unguardedBadChange(ctx context.Context) (text, error) {
 	if _, err := change.send(ctx, s.nodes, production); err != nil {
 		return text{}, err
 	}
-	failing := databaseUsers()
-	return textIncident.with(len(failing)), s.awaitIncidents(ctx, len(failing))
+	return textIncident.with(len(databaseUsers())), s.awaitIncidents(ctx, len(databaseServices()))
 }
 
-// databaseUsers returns the names of the applications that use databaseFile.
-func databaseUsers() (names []string) {
-	for _, s := range services() {
-		if slices.Contains(s.extra, databaseFile) {
-			names = append(names, s.name)
-		}
+// databaseUsers returns the applications that use databaseFile.
+func databaseUsers() []service {
+	return slices.DeleteFunc(services(), func(s service) bool { return !slices.Contains(s.extra, databaseFile) })
+}
+
+// databaseServices returns the names of the services that databaseUsers provide.
+func databaseServices() (names []string) {
+	for _, s := range databaseUsers() {
+		names = append(names, s.provided()...)
 	}
 	return names
 }
 
-// awaitIncidents waits until exactly `want` of the applications that use databaseFile have an open incident.
+// awaitIncidents waits until exactly `want` of databaseServices have an open incident.
 func (s *script) awaitIncidents(ctx context.Context, want int) error {
 	type incident struct{ Service string }
 	return retry(ctx, func(ctx context.Context) error {
@@ -149,9 +151,9 @@ func (s *script) awaitIncidents(ctx context.Context, want int) error {
 		if err := s.nodes.anonymous(s.nodes.console).Get(ctx, "/incidents", url.Values{"namespace": {production}}, &answer); err != nil {
 			return err
 		}
-		failing := slices.DeleteFunc(databaseUsers(), func(name string) bool { return !slices.Contains(answer.Incidents, incident{name}) })
+		failing := slices.DeleteFunc(databaseServices(), func(name string) bool { return !slices.Contains(answer.Incidents, incident{name}) })
 		if len(failing) != want {
-			return fmt.Errorf("%d applications have an incident instead of %d", len(failing), want)
+			return fmt.Errorf("%d services have an incident instead of %d", len(failing), want)
 		}
 		return nil
 	})

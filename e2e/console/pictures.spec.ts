@@ -103,7 +103,7 @@ test("the console's pages for the documentation", async ({ page }) => {
   await take(page, "cluster");
 
   await setKey(origin, "shared-db.yml", "spring.datasource.hikari.maximum-pool-size", "4", "Reduce idle connections");
-  await expect.poll(() => api(origin, "/incidents?ns=prod"), { timeout: 60_000 }).toMatchObject({ total: 3 });
+  await expect.poll(() => api(origin, "/incidents?ns=prod"), { timeout: 60_000 }).toMatchObject({ total: 5 });
   await page.emulateMedia({ colorScheme: "dark" });
   await page.goto(`${origin}/?ns=prod`);
   await take(page, "overview");

@@ -134,6 +134,7 @@ func TestDemoGivesItsTourAndLeavesNothing(t *testing.T) {
 		return address
 	}
 	checkPast(t, server)
+	checkCharts(t, server)
 	shows(link, "Tour 1/8")
 	d.prints("4 of 4 instances have received it")
 	second := follow("Next", "max-weight-kg")

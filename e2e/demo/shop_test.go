@@ -70,7 +70,8 @@ func checkOneCause(t *testing.T, server string) {
 		got[i.Service] = i.LikelyCause
 	}
 	cause := change{"shared-db.yml", "bob"}
-	if want := map[string]change{"orders": cause, "payments": cause, "stock": cause}; !maps.Equal(got, want) {
+	want := map[string]change{"orders": cause, "payments": cause, "StockService": cause, "ReservationService": cause, "WarehouseService": cause}
+	if !maps.Equal(got, want) {
 		t.Errorf("the causes are %v, want %v", got, want)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 )
 
 // Env holds what commands need besides their arguments.
@@ -28,8 +29,11 @@ type Env struct {
 	// change it.
 	Serve func(ctx context.Context, s settings.Settings, log *slog.Logger, level *slog.LevelVar) error
 	// ServeDemo runs a server like Serve, but as a node of the demo. A request on `record` makes the node store incidents
-	// and events at once.
-	ServeDemo func(ctx context.Context, s settings.Settings, log *slog.Logger, level *slog.LevelVar, now clock.Clock, record <-chan chan<- error) error
+	// and events at once. If `backfill` isn't nil, the node takes no samples for its charts until that has returned.
+	ServeDemo func(
+		ctx context.Context, s settings.Settings, log *slog.Logger, level *slog.LevelVar,
+		now clock.Clock, record <-chan chan<- error, backfill func(context.Context, series.Backfill),
+	) error
 
 	// LastEntry returns the term and the index of the last log entry of the node in a data folder.
 	LastEntry func(ctx context.Context, s settings.Settings, log *slog.Logger) (term, index uint64, err error)

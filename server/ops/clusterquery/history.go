@@ -34,9 +34,11 @@ type NodeHistory struct {
 
 // histories has copies of the other nodes' time series. So charts need no requests, and show the past of a dead node.
 type histories struct {
-	mu     sync.Mutex
-	copies map[string]NodeHistory
-	// saved has the end of each history in the file, by ID. Only copyHistories and loadHistories use it.
+	// copying lets one CopyHistories or loadHistories run at a time. It is locked before mu.
+	copying sync.Mutex
+	mu      sync.Mutex
+	copies  map[string]NodeHistory
+	// saved has the end of each history in the file, by ID. Only CopyHistories and loadHistories use it.
 	saved map[string]int64
 }
 
@@ -95,8 +97,10 @@ func (n *Nodes) copiedHistories() (members, former []NodeHistory) {
 	return members, former[:min(len(former), maxFormer)]
 }
 
-// copyHistories fetches the new samples of all members.
-func (n *Nodes) copyHistories(ctx context.Context) {
+// CopyHistories fetches the new samples of all members. Run calls it regularly.
+func (n *Nodes) CopyHistories(ctx context.Context) {
+	n.histories.copying.Lock()
+	defer n.histories.copying.Unlock()
 	members, former := n.copiedHistories()
 	var all sync.WaitGroup
 	for i := range members {
@@ -157,6 +161,8 @@ func endsOf(list []NodeHistory) map[string]int64 {
 }
 
 func (n *Nodes) loadHistories() {
+	n.histories.copying.Lock()
+	defer n.histories.copying.Unlock()
 	var list []NodeHistory
 	if err := series.ReadFile(n.cfg.HistoryFile, &list); err != nil {
 		if !errors.Is(err, os.ErrNotExist) {

@@ -46,13 +46,13 @@ func TestSurvivorKeepsPastOfDeadNode(t *testing.T) {
 				here.Add(copyInterval)
 				there.Add(copyInterval)
 				recorded.Sample()
-				n.copyHistories(t.Context())
+				n.CopyHistories(t.Context())
 			}
 			check(true, false)
 
 			w.set(w.cut, "id1", true)
 			here.Add(staleAfter)
-			n.copyHistories(t.Context())
+			n.CopyHistories(t.Context())
 			check(false, false)
 
 			n.histories.copies = nil // a restart

@@ -262,7 +262,7 @@ func (n *Nodes) Run(ctx context.Context) error {
 	every(compareInterval, n.compare)
 	if n.cfg.Series != nil {
 		n.loadHistories()
-		every(copyInterval, n.copyHistories)
+		every(copyInterval, n.CopyHistories)
 	}
 	if n.cfg.Feed != nil {
 		all.Go(func() { n.follow(ctx) })

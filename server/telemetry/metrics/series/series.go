@@ -154,7 +154,10 @@ func (s *Series) Sample() {
 	for i, src := range s.sources {
 		now[i] = src.Read()
 	}
-	ms := clock.Millis(s.clock)
+	s.record(clock.Millis(s.clock), now)
+}
+
+func (s *Series) record(ms int64, now []float64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.lastMs != 0 { // fill gaps with empty samples, for example after the machine was suspended
