@@ -146,6 +146,19 @@ test("filters apply in place, and replace those of the address", async ({ page }
   await expect(kind).toBeFocused();
 });
 
+test("an invalid filter says why while it is typed", async ({ page, watch }) => {
+  watch.allow(/400/);
+  await server.publish("mistyped.yaml", "x");
+  await page.goto("/console/activity");
+  const filter = page.getByRole("searchbox", { name: "Filter" });
+  await filter.fill("changed:bogus");
+  await expect(page.locator("#activity").getByRole("alert")).toContainText("changed");
+  await expect(rows(page)).toHaveCount(0);
+  await filter.fill("mistyped");
+  await expect(rows(page)).toHaveCount(1);
+  await expect(page.locator("#activity").getByRole("alert")).toBeHidden();
+});
+
 test("the list of a session that has ended ends, too", async ({ browser, watch }) => {
   watch.allow(/401/, /403/);
   const context = await browser.newContext({ baseURL: server.url, storageState: await server.signIn() });

@@ -77,13 +77,13 @@ func (w ServiceWriter) watch(id naming.InstanceID) (effects func() timeline.Acti
 	if !w.hasInstance(id) {
 		return func() timeline.Actions { return timeline.Actions{} }
 	}
-	oldState, _ := w.stateOf(id)
+	oldState, oldOfflineMs := w.stateOf(id)
 	oldWeight, oldMetadata := w.settingsOf(id)
 	a := w.action("", id)
 	return func() timeline.Actions {
 		done := timeline.Actions{AtMs: a.AtMs}
 		a.Kind, a.OfflineMs = w.stateOf(id)
-		if a.Kind != oldState {
+		if a.Kind != oldState || a.OfflineMs != oldOfflineMs {
 			done.List = []timeline.Action{a}
 		}
 		weight, metadata := w.settingsOf(id)
@@ -155,7 +155,7 @@ func (o Activity) actionRows(ctx context.Context, s *activityScope, _ int) (rows
 	nowMs := clock.Millis(o.d.Clock)
 	for _, list := range slices.Backward(groupActions(all)) {
 		if slices.ContainsFunc(list, s.hasAction) {
-			isUnfinished := func(a timeline.Action) bool { return a.OfflineMs > nowMs+skewMs || s.wasCutShort(a) }
+			isUnfinished := func(a timeline.Action) bool { return s.isUnfinished(a, nowMs) }
 			rows = append(rows, ActivityRow{
 				Kind: RowInstances, ChangePosition: config.ChangePosition{Ms: list[len(list)-1].AtMs},
 				Actions: list, Unfinished: slices.ContainsFunc(list, isUnfinished),
@@ -165,22 +165,24 @@ func (o Activity) actionRows(ctx context.Context, s *activityScope, _ int) (rows
 	return s.found(append(rows, s.operationRows(minutes)...)), horizon, err
 }
 
-// groupActions joins the consecutive actions of one author on one host, or on one service.
+// groupActions joins the consecutive actions of one author on one host, on one service, or on the services of one instance.
 func groupActions(all []timeline.Action) (groups [][]timeline.Action) {
+	var targets rowTargets
 	for _, a := range all {
-		if n := len(groups) - 1; n >= 0 && continues(groups[n][len(groups[n])-1], a) {
+		if n := len(groups) - 1; n >= 0 && continues(groups[n][len(groups[n])-1], a, targets) {
 			groups[n] = append(groups[n], a)
 		} else {
-			groups = append(groups, []timeline.Action{a})
+			groups, targets = append(groups, []timeline.Action{a}), newRowTargets()
 		}
+		targets.add(a.Key, a.Address)
 	}
 	return groups
 }
 
-func continues(last, next timeline.Action) bool {
+func continues(last, next timeline.Action, targets rowTargets) bool {
 	sameAuthor := last.User == next.User && last.From == next.From && last.Token == next.Token
 	sameKind := last.Kind == next.Kind && last.OfHost == next.OfHost
-	sameObject := last.Key == next.Key
+	sameObject := targets.overlaps(next.Key, next.Address)
 	if next.OfHost {
 		sameObject = last.Host == next.Host
 	}
@@ -192,12 +194,22 @@ func (s *activityScope) hasAction(a timeline.Action) bool {
 	return s.wants(RowInstances) && s.hasService(a.Key) && s.hasAuthor(a.User, a.Key.Name, a.Key.Group, a.Address)
 }
 
-// wasCutShort reports whether the instance of a drain was brought online before it had gone offline.
-func (s *activityScope) wasCutShort(drain timeline.Action) bool {
-	return slices.ContainsFunc(s.actions[drain.Key], func(a timeline.Action) bool {
-		isDuring := a.AtMs >= drain.AtMs && a.AtMs < drain.OfflineMs
-		return isDuring && a.Kind == timeline.BroughtOnline && a.Address == drain.Address
-	})
+// isUnfinished reports whether an action is a drain that is still running, or whose instance was brought online before it had
+// gone offline. If another drain has replaced it meanwhile, that one decides.
+func (s *activityScope) isUnfinished(drain timeline.Action, nowMs int64) bool {
+	if drain.OfflineMs == 0 {
+		return false
+	}
+	for _, a := range s.actions[drain.Key] {
+		isDuring := a.Address == drain.Address && a.AtMs >= drain.AtMs && a.AtMs < drain.OfflineMs
+		if isDuring && a.Kind == timeline.BroughtOnline {
+			return true
+		}
+		if isDuring && a.Kind == timeline.Drained {
+			drain = a
+		}
+	}
+	return drain.OfflineMs > nowMs
 }
 
 // eventSigns maps an operator's action to the prefix that the instance's address gets in timeline.Event.Addresses as a

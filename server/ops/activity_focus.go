@@ -33,13 +33,13 @@ func (o Activity) Focus(ctx context.Context, c Caller, q ActivityQuery, atMs int
 	if err != nil {
 		return nil, err
 	}
-	list := failuresOf(incidents)
+	list := o.d.failuresOf(incidents)
 	hasOpen := make(map[naming.Key]bool)
 	for _, i := range incidents {
 		hasOpen[i.Key] = hasOpen[i.Key] || i.EndMs == 0
 	}
 	for _, r := range o.d.Nodes.Health(ctx) {
-		early := earlyFailure(&r)
+		early := o.d.earlyFailure(&r)
 		if early != nil && early.StartMs < atMs+focusMs && !hasOpen[r.Service] && s.hasService(r.Service) {
 			list = append(list, early)
 		}

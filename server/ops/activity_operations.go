@@ -97,14 +97,16 @@ func (o Activity) operationsOf(token string, records ...journal.AuditRecord) (do
 
 // operationRows returns rows for the operations in `minutes` that the scope selects, newest first.
 func (s *activityScope) operationRows(minutes []*timeline.Minute) (rows []ActivityRow) {
+	var targets rowTargets
 	for _, m := range minutes {
 		for _, op := range m.Operations {
 			if !s.hasOperation(&op) {
 				continue
 			}
-			if len(rows) == 0 || !extends(rows[len(rows)-1].Operations, op) {
-				rows = append(rows, ActivityRow{Kind: kindOfOperation(&op)})
+			if len(rows) == 0 || !extends(rows[len(rows)-1].Operations, op, targets) {
+				rows, targets = append(rows, ActivityRow{Kind: kindOfOperation(&op)}), newRowTargets()
 			}
+			targets.add(op.Key, addressOf(&op))
 			r := &rows[len(rows)-1]
 			r.Ms, r.Operations = op.AtMs, append(r.Operations, op)
 		}
@@ -114,13 +116,22 @@ func (s *activityScope) operationRows(minutes []*timeline.Minute) (rows []Activi
 }
 
 // extends reports whether `next` can join a row of operations. It must follow the row's last operation within actionGapMs, and be
-// the same operation on another part of the object, such as another instance of the service.
-func extends(row []timeline.Operation, next timeline.Operation) bool {
+// the same operation on another part of the object, such as another instance of the service or another service of the instance.
+func extends(row []timeline.Operation, next timeline.Operation, targets rowTargets) bool {
 	last := row[len(row)-1]
 	isSoon := next.AtMs-last.AtMs <= actionGapMs
-	isOtherPart := next.Part != last.Part
-	next.AtMs, next.Part = last.AtMs, last.Part
+	isOtherPart := (next.Part != last.Part || next.Key != last.Key) && targets.overlaps(next.Key, addressOf(&next))
+	next.AtMs, next.Key, next.Part = last.AtMs, last.Key, last.Part
 	return isSoon && isOtherPart && next == last
+}
+
+// addressOf returns the address of the instance that an operation has changed, or "" if it has changed something else.
+func addressOf(op *timeline.Operation) string {
+	switch op.Action {
+	case timeline.WeightChanged, timeline.MetadataChanged, "instance.register", "instance.remove":
+		return op.Part
+	}
+	return ""
 }
 
 func kindOfOperation(op *timeline.Operation) RowKind {

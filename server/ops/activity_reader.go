@@ -121,7 +121,7 @@ func (r RowReader) CanFail(ctx context.Context) func(*Version) bool {
 	departures := d.Nodes.Departures(ctx)
 	suspected := make(map[config.Key]bool)
 	for _, report := range d.Nodes.Health(ctx) {
-		if early := earlyFailure(&report); early != nil {
+		if early := d.earlyFailure(&report); early != nil {
 			for _, change := range early.Named() {
 				suspected[change.Key] = true
 			}

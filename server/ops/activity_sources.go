@@ -246,7 +246,10 @@ func (o Activity) eventRows(ctx context.Context, s *activityScope, most int) (ro
 			for i := range m.Events {
 				e := &m.Events[i]
 				isSelected := s.hasEvent(e) && s.inPeriod(e.AtMs)
-				if isSelected && !o.isInStory(s, e) && !s.isExplainedByActions(e) {
+				if !isSelected || o.isInStory(s, e) {
+					continue
+				}
+				if e = s.withoutActions(e); e != nil {
 					found = append(found, Occurrence{Ms: e.AtMs, Event: e})
 				}
 			}

@@ -49,10 +49,14 @@ func groupFailures(failures []*Failure, keyOf func(*Failure) string) (list []Sto
 	return list
 }
 
-func failuresOf(list []*timeline.Incident) []*Failure {
+func (d *Deps) failureOf(i *timeline.Incident) *Failure {
+	return &Failure{Incident: *i, App: d.Timeline.Provider(i.Key)}
+}
+
+func (d *Deps) failuresOf(list []*timeline.Incident) []*Failure {
 	failures := make([]*Failure, len(list))
 	for n, i := range list {
-		failures[n] = &Failure{Incident: *i}
+		failures[n] = d.failureOf(i)
 	}
 	return failures
 }
@@ -66,7 +70,39 @@ func (s Story) Services() (keys []naming.Key) {
 	return slices.Compact(keys)
 }
 
-// Sum describes the story as one failure, which lasts as long as any of its failures. Its key is that of the first.
+// Names returns the names of the services that failed, sorted. An application stands for its services if several of them failed.
+func (s Story) Names() (names []string) {
+	services := make(map[naming.Key][]naming.Key) // by fleet
+	for _, f := range s {
+		if fleet := f.fleet(); !slices.Contains(services[fleet], f.Key) {
+			services[fleet] = append(services[fleet], f.Key)
+		}
+	}
+	var keys []naming.Key
+	for fleet, list := range services {
+		key := list[0]
+		if len(list) > 1 {
+			key.Name = fleet.Name
+		}
+		keys = append(keys, key)
+	}
+	slices.SortFunc(keys, naming.Key.Compare)
+	for _, k := range keys {
+		names = append(names, k.Name)
+	}
+	return names
+}
+
+// fleet identifies the instances that failed: those of an application, which all its services share, or else those of the service.
+func (f *Failure) fleet() naming.Key {
+	if f.App == "" {
+		return f.Key
+	}
+	return naming.Key{Namespace: f.Key.Namespace, Name: f.App}
+}
+
+// Sum describes the story as one failure, which lasts as long as any of its failures. Its key is that of the first. An
+// application with several services counts with the instances of the service that had, and that lost, the most.
 func (s Story) Sum() *Failure {
 	if len(s) == 1 {
 		return s[0]
@@ -74,11 +110,14 @@ func (s Story) Sum() *Failure {
 	sum := *s[0]
 	sum.Before, sum.Lost = 0, 0
 	counted := make(map[naming.Key]bool, len(s))
+	before, lost := make(map[naming.Key]int), make(map[naming.Key]int) // by fleet
 	for _, f := range slices.Backward(s) {
 		if !counted[f.Key] { // a service can fail again
 			counted[f.Key] = true
-			sum.Before += f.Before
-			sum.Lost += f.Lost
+			fleet := f.fleet()
+			sum.Before += max(f.Before-before[fleet], 0)
+			sum.Lost += max(f.Lost-lost[fleet], 0)
+			before[fleet], lost[fleet] = max(before[fleet], f.Before), max(lost[fleet], f.Lost)
 		}
 		if f.Cause != sum.Cause {
 			sum.Cause = ""
@@ -107,7 +146,7 @@ func (s Story) Open() Story {
 // if sinceMs is math.MaxInt64.
 func (o Activity) Stories(ctx context.Context, c Caller, namespace string, sinceMs int64, most int) (list []Story, open int, _ error) {
 	found, _, err := o.latestIncidents(ctx, c, namespace, sinceMs, math.MaxInt)
-	list = storiesOf(failuresOf(found))
+	list = storiesOf(o.d.failuresOf(found))
 	for n, s := range list {
 		if slices.ContainsFunc(s, func(f *Failure) bool { return f.EndMs == 0 }) {
 			list[n] = s.Open()
@@ -139,7 +178,7 @@ func (o Activity) readStories(ctx context.Context, s *activityScope) (complete i
 		isUnrelated := s.Config.DataID != "" && !slices.Contains(o.filesOf(i), s.Config)
 		return isUnrelated || !s.hasAuthor("", i.Key.Name, i.Key.Group) && !s.hasAuthor(i.User)
 	})
-	s.stories.list = storiesOf(failuresOf(list))
+	s.stories.list = storiesOf(o.d.failuresOf(list))
 	s.stories.shown = make(map[naming.Key][]*Failure)
 	if s.Text != "" || s.search != nil { // a filter still finds the events
 		return complete, err

@@ -67,7 +67,7 @@ func (o Activity) Ongoing(ctx context.Context, c Caller, namespace string, probl
 	}
 	slices.SortFunc(early, func(a, b *Failure) int { return cmp.Or(cmp.Compare(b.StartMs, a.StartMs), a.Key.Compare(b.Key)) })
 	open, _, _ := o.latestIncidents(ctx, c, namespace, math.MaxInt64, math.MaxInt) // Open incidents are in memory, so reading them can't fail.
-	return cardsOf(append(early, failuresOf(open)...))
+	return cardsOf(append(early, o.d.failuresOf(open)...))
 }
 
 // CountOpen counts the open incidents that the caller may view, by namespace. Incidents with a common cause count as one. The entry "" is

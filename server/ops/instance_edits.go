@@ -249,6 +249,8 @@ func (s Services) commitAndRecord(ctx context.Context, c Caller, edits []naming.
 		all.AtMs = cmp.Or(all.AtMs, one.AtMs)
 		all.List, all.Operations = append(all.List, one.List...), append(all.Operations, one.Operations...)
 	}
+	// The feed joins only consecutive operations of one kind.
+	slices.SortStableFunc(all.Operations, func(a, b timeline.Operation) int { return cmp.Compare(a.Action, b.Action) })
 	Activity(s).store(ctx, all)
 	return nil
 }

@@ -106,6 +106,8 @@ type Outcome struct {
 type Failure struct {
 	timeline.Incident
 	Early bool
+	// App is the only application that provides the service, or "".
+	App string
 }
 
 // HasRecovered reports whether the service is healthy again.

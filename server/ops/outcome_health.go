@@ -38,7 +38,7 @@ func (b *outcomeBatch) readFailures(ctx context.Context, changes []*fileTrace) e
 	}
 	add := func(i *timeline.Incident) {
 		if users[i.Key] {
-			b.failures[i.Key] = append(b.failures[i.Key], &Failure{Incident: *i})
+			b.failures[i.Key] = append(b.failures[i.Key], b.d.failureOf(i))
 		}
 	}
 	for _, i := range b.d.Timeline.Incidents() {
@@ -46,7 +46,7 @@ func (b *outcomeBatch) readFailures(ctx context.Context, changes []*fileTrace) e
 	}
 	for k, r := range b.effects.Reports {
 		isOpen := slices.ContainsFunc(b.failures[k], func(f *Failure) bool { return f.EndMs == 0 })
-		if early := earlyFailure(r); early != nil && !isOpen {
+		if early := b.d.earlyFailure(r); early != nil && !isOpen {
 			b.failures[k] = append(b.failures[k], early)
 		}
 	}
@@ -68,7 +68,7 @@ func (b *outcomeBatch) readFailures(ctx context.Context, changes []*fileTrace) e
 }
 
 // earlyFailure returns the instances of a service that began to fail their checks while it was watched, nil for none.
-func earlyFailure(r *health.Report) *Failure {
+func (d *Deps) earlyFailure(r *health.Report) *Failure {
 	if len(r.Instances) == 0 {
 		return nil
 	}
@@ -82,7 +82,7 @@ func earlyFailure(r *health.Report) *Failure {
 	if f.Lost == 0 {
 		return nil
 	}
-	f.Before = max(f.Before, f.Lost)
+	f.Before, f.App = max(f.Before, f.Lost), d.Timeline.Provider(r.Service)
 	return f
 }
 

@@ -26,13 +26,13 @@ func (l ServiceList) Health(ctx context.Context) map[naming.Key]ServiceHealth {
 	reports, incidents := l.d.Nodes.Health(ctx), l.d.Timeline.Incidents()
 	all := make(map[naming.Key]ServiceHealth, max(len(reports), len(incidents)))
 	for _, r := range reports {
-		all[r.Service] = ServiceHealth{Report: r, Failure: earlyFailure(&r)}
+		all[r.Service] = ServiceHealth{Report: r, Failure: l.d.earlyFailure(&r)}
 	}
 	for _, i := range incidents {
 		if i.EndMs == 0 {
 			h := all[i.Key]
 			if !h.Incident || i.StartMs > h.Failure.StartMs {
-				h.Failure = &Failure{Incident: *i}
+				h.Failure = l.d.failureOf(i)
 			}
 			h.Incident = true
 			h.Expected = max(h.Expected, i.Before)

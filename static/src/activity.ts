@@ -69,7 +69,7 @@ export function mountActivity(box: HTMLElement): void {
   if (box.dataset.activity) follow(box, region);
 }
 
-/** Applies the filters when bindFilters says so. While they are invalid, the rows stay; Enter shows the reason. */
+/** Applies the filters when bindFilters says so. While they are invalid, the reason takes the place of the rows. */
 function filterWhileTyping(form: HTMLFormElement, region: HTMLElement): void {
   const fields = [...form.querySelectorAll<HTMLInputElement | HTMLSelectElement>("[name=q], [name=kind]")];
   let asked: AbortController | undefined;
@@ -92,7 +92,7 @@ function filterWhileTyping(form: HTMLFormElement, region: HTMLElement): void {
     busy = false;
     if (signal.aborted) return;
     if (url !== filtered(location.href)) return apply();
-    if (typeof fresh === "string" || fresh.querySelector(":scope > .problem")) return;
+    if (typeof fresh === "string") return;
     history.replaceState(history.state, "", url);
     patch(region, fresh);
     for (const link of document.querySelectorAll<HTMLAnchorElement>("a[data-keeps-filters]")) link.href = filtered(link.href);

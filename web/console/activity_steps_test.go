@@ -99,7 +99,7 @@ func TestActionsOnInstancesHaveTheirAuthor(t *testing.T) {
 		return list
 	}
 	must(services.DrainHost(ctx, as, host, ops.HostDrain{}))
-	const drained, online = "nacos " + host + " Host drained, 3 instances offline", "nacos " + host + " Host brought online, 3 instances"
+	const drained, online = "nacos " + host + " Host drained, 1 instance offline", "nacos " + host + " Host brought online, 1 instance"
 	f.wantRows(since, drained)
 	f.wantRows(since+"&q=service:mail", drained)
 	f.wantRows(since + "&q=user:bob")
@@ -110,7 +110,7 @@ func TestActionsOnInstancesHaveTheirAuthor(t *testing.T) {
 	must(services.DrainHost(ctx, as, host, ops.HostDrain{Ramp: naming.Ramp{Over: 10 * time.Minute}}))
 	instances := must(services.UndrainHost(ctx, as, host))
 	f.pass(20 * time.Minute)
-	f.wantRows(since+"&kind=instances", online, "nacos "+host+" Began to drain 3 instances", online, drained)
+	f.wantRows(since+"&kind=instances", online, "nacos "+host+" Began to drain 1 instance", online, drained)
 
 	since = fmt.Sprint("/console/activity?ns=dev&from=", f.clock.Now().UnixMilli())
 	var all sync.WaitGroup
@@ -127,8 +127,10 @@ func TestActionsOnInstancesHaveTheirAuthor(t *testing.T) {
 	}
 	all.Wait()
 	f.pass(time.Minute)
-	f.wantCount(since, "1 instance taken offline "+host, 3)
-	f.get(since).is(200, "nacos cart 1 instance taken offline").hides("stopped")
+	f.wantRows(since, "nacos 3 services 1 instance taken offline "+host+":80")
+	for _, name := range names {
+		f.wantCount(since, name+" "+host+":80", 1)
+	}
 }
 
 func TestLossAndReturnOfAnInstanceAreOneRow(t *testing.T) {

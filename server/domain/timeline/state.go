@@ -75,6 +75,8 @@ type State struct {
 	keys      map[string]resource.ServiceKey // of the subjects, by row
 	// users has the results of Users. It is nil after a subject has changed.
 	users map[resource.ConfigKey][]resource.ServiceKey
+	// providers has the results of Provider. It is nil after a subject has changed.
+	providers map[resource.ServiceKey]string
 }
 
 // NewState returns an empty state.
@@ -88,7 +90,7 @@ func (s *State) index(name string, r *Row) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if strings.HasPrefix(name, subjectPrefix) {
-		s.users = nil
+		s.users, s.providers = nil, nil
 	}
 	delete(s.incidents, name)
 	delete(s.subjects, s.keys[name])
@@ -172,6 +174,26 @@ func (s *State) Users(k resource.ConfigKey) []resource.ServiceKey {
 		}
 	}
 	return s.users[k]
+}
+
+// Provider returns the name of the application that provided a service last. It returns "" if there is none, or several.
+func (s *State) Provider(service resource.ServiceKey) string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.providers != nil {
+		return s.providers[service]
+	}
+	s.providers = make(map[resource.ServiceKey]string)
+	for app, x := range s.subjects {
+		for _, k := range x.Services {
+			if _, isShared := s.providers[k]; isShared {
+				s.providers[k] = ""
+			} else {
+				s.providers[k] = app.Name
+			}
+		}
+	}
+	return s.providers[service]
 }
 
 // Knows reports whether a subject is stored.

@@ -16,7 +16,8 @@ type memberSum struct {
 	incident          *timeline.Incident
 }
 
-// sumMembers returns the sum for each subject of a combined row, and that of all its events.
+// sumMembers returns the sum for each subject of a combined row, and that of all its events. The latter counts each
+// address once.
 func sumMembers(members []ops.Occurrence) (sums []memberSum, total memberSum) {
 	seed := maphash.MakeSeed()
 	index := make(map[uint64]int32, len(members)/2) // by the hash of the subject, which is a sixth of its size
@@ -42,6 +43,8 @@ func sumMembers(members []ops.Occurrence) (sums []memberSum, total memberSum) {
 			s.up, s.down, s.offline = s.up+r.Event.Up, s.down+r.Event.Down, s.offline+r.Event.Offline
 		}
 	}
+	repeated := repeatedInstances(members)
+	total.up, total.down, total.offline = total.up-repeated.Up, total.down-repeated.Down, total.offline-repeated.Offline
 	return sums, total
 }
 

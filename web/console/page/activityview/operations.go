@@ -3,6 +3,7 @@ package activityview
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -14,7 +15,7 @@ import (
 )
 
 // operation returns one feed row for the operator actions in `list`, such as weight changes of a service's instances. The
-// row describes the first action, and counts the others.
+// row describes the first action, and counts the other parts, such as addresses.
 func (b builder) operation(list []timeline.Operation) views.Row {
 	op := &list[0]
 	r := views.Row{
@@ -38,15 +39,24 @@ func (b builder) operation(list []timeline.Operation) views.Row {
 		name, scope := audit.TextsIn(b.Words).Token(op.Part)
 		r.Summary = name + " · " + scope
 	}
-	if len(list) == 1 {
-		return r
+	var targets []target
+	var parts []string
+	for _, x := range list {
+		targets, parts = append(targets, target{x.Key, x.Part}), append(parts, x.Part)
 	}
-	r.Summary += " " + i18n.Fill(b.w.More, b.Count(len(list)-1))
-	for _, x := range list[:min(len(list), maxMembers)] {
-		r.Addresses = append(r.Addresses, x.Part)
+	targets, parts = distinct(targets), distinct(parts)
+	if len(parts) > 1 {
+		r.Summary += " " + i18n.Fill(b.w.More, b.Count(len(parts)-1))
 	}
-	if more := len(list) - maxMembers; more > 0 {
-		r.More = i18n.Fill(b.w.More, b.Count(more))
+	switch {
+	case slices.ContainsFunc(targets, func(t target) bool { return t.key != op.Key }):
+		r.Name, r.Links = b.servicesName(servicesOf(targets)), nil
+		b.listTargets(&r, targets)
+	case len(parts) > 1:
+		r.Addresses = parts[:min(len(parts), maxMembers)]
+		if more := len(parts) - maxMembers; more > 0 {
+			r.More = i18n.Fill(b.w.More, b.Count(more))
+		}
 	}
 	return r
 }

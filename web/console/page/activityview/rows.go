@@ -145,6 +145,7 @@ func (b builder) flatRows(q ops.ActivityQuery, found ops.ActivityPage, address s
 	markNearest(out, found.Rows, atMs)
 	joined = make([]bool, len(out))
 	b.joinRecoveries(out, found.Rows, joined)
+	b.joinServices(out, found.Rows, joined)
 	return out, outcomes, joined, nil
 }
 

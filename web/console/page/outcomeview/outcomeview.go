@@ -299,14 +299,8 @@ func StoryURL(s ops.Story) string {
 	return page.ActivityURL(namespace, "", s[0].StartMs)
 }
 
-// StoryNames lists the first services of a story, and counts the rest.
-func StoryNames(r *page.Request, s ops.Story) string {
-	var names []string
-	for _, k := range s.Services() {
-		names = append(names, k.Name)
-	}
-	return ListNames(r, names)
-}
+// StoryNames lists the first services or applications of a story, and counts the rest.
+func StoryNames(r *page.Request, s ops.Story) string { return ListNames(r, s.Names()) }
 
 // ListNames joins up to eight names with commas, and appends the number of any remaining names.
 func ListNames(r *page.Request, names []string) string {
