@@ -154,8 +154,8 @@ func (s *monitoring) leadership() float64 {
 	return 0
 }
 
-// failingInstances counts the instances that are lost, unhealthy or fail their checks. Only the leader has the
-// results of the checks, so other nodes return NaN.
+// failingInstances counts the instances that are lost, unhealthy or fail their checks, each address once. Only the leader
+// has the results of the checks, so other nodes return NaN.
 func (s *monitoring) failingInstances() float64 {
 	if !s.Leads() || s.backend.Ready() != nil {
 		return math.NaN()
@@ -164,11 +164,23 @@ func (s *monitoring) failingInstances() float64 {
 	// results of health checks from the other nodes.
 	ctx, cancel := context.WithTimeout(context.Background(), 100*time.Millisecond)
 	defer cancel()
-	count := len(s.naming.Queries.Unhealthy(math.MaxInt))
-	for _, h := range s.ops.Services.Visible(s.ops.System()).Health(ctx) {
-		count += h.Lost + h.Count(health.Failing)
+	failing := make(map[[2]string]bool) // by namespace and address
+	for _, x := range s.naming.Queries.Unhealthy(math.MaxInt) {
+		failing[[2]string{x.Key.Namespace, x.Of.Address()}] = true
 	}
-	return float64(count)
+	// Lost instances have no address. All services of an application lose the same ones.
+	lost, count := make(map[[2]string]int), 0
+	for k, h := range s.ops.Services.Visible(s.ops.System()).Health(ctx) {
+		for _, v := range h.Instances {
+			if v.State == health.Failing {
+				failing[[2]string{k.Namespace, v.Address}] = true
+			}
+		}
+		app := [2]string{k.Namespace, cmp.Or(s.timeline.Provider(k), k.String())}
+		count += max(h.Lost-lost[app], 0)
+		lost[app] = max(lost[app], h.Lost)
+	}
+	return float64(count + len(failing))
 }
 
 // processCounts has the latest results of countProcesses.

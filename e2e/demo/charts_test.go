@@ -1,10 +1,13 @@
 package demo
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/nacre-server/nacre/internal/testutil/await"
 )
 
 // nodeCharts is the last hour of a node's time series. A missing value is nil.
@@ -112,4 +115,22 @@ func checkComplete(t *testing.T, node string, c *nodeCharts) {
 			}
 		}
 	}
+}
+
+// checkFailingCount checks that the chart of the tour's incident counts each address once, although stock has three services.
+func checkFailingCount(t *testing.T, server string) {
+	t.Helper()
+	const want = 11 // the 13 instances of orders, payments and stock, without the two on the drained host
+	var cluster struct{ Members []struct{ ID string } }
+	get(t, server+"/nacre/v1/cluster", &cluster)
+	await.Until(t, func() error {
+		nodes := make([]nodeCharts, len(cluster.Members))
+		for i, m := range cluster.Members {
+			get(t, server+"/nacre/v1/series?range=15m&node="+m.ID, &nodes[i])
+		}
+		if got := peak(nodes, "failing", nodes[0].StartMs, nodes[0].StartMs+16*minuteMs); got != want {
+			return fmt.Errorf("the chart has %v failing instances, want %d", got, want)
+		}
+		return nil
+	})
 }

@@ -147,6 +147,7 @@ func TestDemoGivesItsTourAndLeavesNothing(t *testing.T) {
 	follow("Next", "Tour 5/8")
 	d.prints("3 applications are failing")
 	checkOneCause(t, server)
+	checkFailingCount(t, server)
 	follow("Next", "Tour 6/8")
 	d.prints("The applications have recovered")
 	follow("Next", "Tour 7/8")
