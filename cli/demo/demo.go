@@ -126,7 +126,7 @@ func sleep(ctx context.Context, d time.Duration) bool {
 const (
 	waitLimit     = 90 * time.Second
 	firstRetry    = 10 * time.Millisecond
-	retryInterval = 250 * time.Millisecond
+	retryInterval = 100 * time.Millisecond
 )
 
 // retry calls try until it succeeds. After waitLimit, it returns the last error.

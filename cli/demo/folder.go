@@ -59,7 +59,7 @@ func (f *folder) remove() error {
 
 // removeFolder retries for a moment, because Windows doesn't delete files that another process still has open.
 func removeFolder(path string) (err error) {
-	for range 8 {
+	for range 20 {
 		if err = os.RemoveAll(path); err == nil {
 			break
 		}

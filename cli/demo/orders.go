@@ -2,10 +2,12 @@ package demo
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -138,15 +140,17 @@ func (n *node) awaitReply(ctx context.Context) (string, error) {
 	}
 }
 
-// orderAll sends a command to all running nodes. It retries after errors, because a node can't store incidents and events during
+// orderAll sends a command to all running nodes at once. It retries after errors, because a node can't store incidents and events during
 // an election.
 func (c *cluster) orderAll(ctx context.Context, order string) error {
-	for _, n := range c.running() {
-		if err := retry(ctx, func(ctx context.Context) error { return n.order(ctx, order) }); err != nil {
-			return err
-		}
+	nodes := c.running()
+	errs := make([]error, len(nodes))
+	var all sync.WaitGroup
+	for i, n := range nodes {
+		all.Go(func() { errs[i] = retry(ctx, func(ctx context.Context) error { return n.order(ctx, order) }) })
 	}
-	return nil
+	all.Wait()
+	return cmp.Or(errs...)
 }
 
 // setClocks sets the clocks of the nodes to a time in the past.
