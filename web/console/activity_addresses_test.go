@@ -14,6 +14,8 @@ import (
 type stockFleet struct {
 	*fleet
 	services []naming.Key
+	// app is the name that its clients report. Without one, the activity has no rows about the clients.
+	app string
 	// since is the address of the activity after the last call of mark.
 	since string
 }
@@ -38,7 +40,7 @@ func (f *stockFleet) mark() {
 // run starts an instance, and returns the function that ends it.
 func (f *stockFleet) run(ip string) (crash func()) {
 	f.t.Helper()
-	provider := f.Naming().Open(naming.Client{ID: "stock" + ip, IP: ip, App: "stock"}, nil)
+	provider := f.Naming().Open(naming.Client{ID: "stock" + ip, IP: ip, App: f.app}, nil)
 	for _, k := range f.services {
 		if err := provider.Register(k, naming.Instance{IP: ip, Port: 80, Weight: 1, Healthy: true, Enabled: true}); err != nil {
 			f.t.Fatal(err)
@@ -126,10 +128,11 @@ func TestDrainHasItsOwnRowUntilAndAfterItsEnd(t *testing.T) {
 func TestIncidentCountsTheInstancesOfAnApplicationOnce(t *testing.T) {
 	t.Parallel()
 	f := newStockFleet(t, "levels", "reservations", "warehouses")
+	f.app = "stock"
 	f.set("timeout: 2", "alice")
 	crashes := []func(){f.start("cart")}
 	for _, ip := range []string{"127.0.4.1", "127.0.4.2"} {
-		l := f.connectListener(delivery.Client{ID: ip, IP: ip, App: "stock"})
+		l := f.connectListener(delivery.Client{ID: ip, IP: ip, App: f.app})
 		l.Fetched(sharedFile, false)
 		l.listen(sharedFile, "timeout: 2")
 		crashes = append(crashes, l.Close, f.run(ip))
