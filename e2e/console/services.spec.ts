@@ -1,4 +1,5 @@
 // Tests services and their instances. Instances are registered through the v1 API.
+// Each test has its own addresses, because all services at one address are one instance.
 import type { Page } from "@playwright/test";
 import { accessible, expect, goByKey, keysBound, measured, Server, testOn, within } from "./fixture.ts";
 import { noHeartbeats } from "./server.ts";
@@ -33,7 +34,7 @@ test("no service yet: the page says what makes one appear; then it does, without
   await p.goto("/console/services");
   await expect(p.locator(".empty")).toContainText("No applications");
   await accessible(p);
-  await register("appears", "10.0.0.1");
+  await register("appears", "10.0.1.1");
   await expect(p.getByRole("link", { name: "appears" })).toBeVisible();
 });
 
@@ -59,52 +60,52 @@ test("an instance that is taken offline is not found any more and stays so throu
 });
 
 test("rows stay current while some are ticked and a menu is open, and the ticked ones are drained together", async ({ page: p }) => {
-  for (const ip of ["10.0.0.2", "10.0.0.3", "10.0.0.4"]) await register("drained", ip);
+  for (const ip of ["10.0.2.2", "10.0.2.3", "10.0.2.4"]) await register("drained", ip);
   await p.goto(page("drained"));
   await keysBound(p);
-  for (const n of [2, 3, 4]) await p.getByRole("checkbox", { name: `Select 10.0.0.${n}:8080` }).check();
-  await p.getByLabel("Actions for 10.0.0.3:8080").press("Enter");
+  for (const n of [2, 3, 4]) await p.getByRole("checkbox", { name: `Select 10.0.2.${n}:8080` }).check();
+  await p.getByLabel("Actions for 10.0.2.3:8080").press("Enter");
   await p.keyboard.press("Tab");
-  await register("drained", "10.0.0.1");
-  await register("drained", "10.0.0.3", { healthy: "false" }); // its row moves to the top
-  await fetch(`${server.url}/nacos/v1/ns/instance?serviceName=drained&ip=10.0.0.4&port=8080`, { method: "DELETE" });
-  await expect(p.locator(".fleet tbody th")).toHaveText(["10.0.0.3:8080", "10.0.0.1:8080", "10.0.0.2:8080"]);
-  await expect(p.getByRole("button", { name: "Drain: 10.0.0.3:8080" })).toBeFocused();
+  await register("drained", "10.0.2.1");
+  await register("drained", "10.0.2.3", { healthy: "false" }); // its row moves to the top
+  await fetch(`${server.url}/nacos/v1/ns/instance?serviceName=drained&ip=10.0.2.4&port=8080`, { method: "DELETE" });
+  await expect(p.locator(".fleet tbody th")).toHaveText(["10.0.2.3:8080", "10.0.2.1:8080", "10.0.2.2:8080"]);
+  await expect(p.getByRole("button", { name: "Drain: 10.0.2.3:8080" })).toBeFocused();
   await expect(p.locator(".bulk")).toContainText("2 selected");
   await p.keyboard.press("Escape");
 
   await p.locator(".bulk").getByRole("button", { name: "Drain…" }).click({ delay: 120 });
   const dialog = p.getByRole("dialog", { name: "Drain 2 instances" });
-  await expect(dialog.getByRole("listitem")).toHaveText(["10.0.0.3:8080", "10.0.0.2:8080"]);
+  await expect(dialog.getByRole("listitem")).toHaveText(["10.0.2.3:8080", "10.0.2.2:8080"]);
   await expect(dialog).toContainText("1 other instance keeps serving.");
   await accessible(p);
   await dialog.getByLabel("Ramp down over (seconds)").fill("0");
   await dialog.getByLabel("Grace period (seconds)").fill("0");
   await p.keyboard.press("Enter");
-  await expect.poll(() => found("drained")).toEqual(["10.0.0.1"]);
+  await expect.poll(() => found("drained")).toEqual(["10.0.2.1"]);
   await expect(p.locator("#live")).toContainText("Drained · nacos");
-  await p.getByRole("button", { name: "Bring online: 10.0.0.2:8080" }).click({ delay: 120 });
-  await expect(p.getByLabel("Actions for 10.0.0.2:8080")).toBeFocused();
+  await p.getByRole("button", { name: "Bring online: 10.0.2.2:8080" }).click({ delay: 120 });
+  await expect(p.getByLabel("Actions for 10.0.2.2:8080")).toBeFocused();
 });
 
 test("what is done with chosen rows, and to take it back, keeps the filter that was typed", async ({ page: p }) => {
-  const others = Array.from({ length: 12 }, (_, i) => `10.0.0.${100 + i}`); // short lists have no filter
-  for (const ip of [...others, "10.0.0.2"]) await register("filtered", ip);
+  const others = Array.from({ length: 12 }, (_, i) => `10.0.3.${100 + i}`); // short lists have no filter
+  for (const ip of [...others, "10.0.3.2"]) await register("filtered", ip);
   await p.goto(page("filtered"));
-  await p.getByRole("searchbox").fill("10.0.0.2");
+  await p.getByRole("searchbox").fill("10.0.3.2");
   await expect(p.locator("#live tbody tr")).toHaveCount(1);
-  await p.getByRole("checkbox", { name: "Select 10.0.0.2:8080" }).check();
+  await p.getByRole("checkbox", { name: "Select 10.0.3.2:8080" }).check();
   await p.locator(".bulk").getByRole("button", { name: "Take offline" }).click();
   await expect.poll(() => found("filtered")).toEqual(others);
-  await p.waitForURL(/text=10\.0\.0\.2/);
+  await p.waitForURL(/text=10\.0\.3\.2/);
   await p.getByRole("button", { name: "Undo" }).click();
-  await expect.poll(() => found("filtered")).toEqual([...others, "10.0.0.2"]);
-  await expect(p.getByRole("searchbox")).toHaveValue("10.0.0.2");
+  await expect.poll(() => found("filtered")).toEqual([...others, "10.0.3.2"]);
+  await expect(p.getByRole("searchbox")).toHaveValue("10.0.3.2");
 });
 
 test("an open page says that it can't be kept up to date, and that its service is gone", async ({ page: p, watch }) => {
   watch.allow(/404|500/);
-  await register("leaves", "10.0.0.1");
+  await register("leaves", "10.0.4.1");
   await p.goto(page("leaves"));
   await expect(p.locator("#answer")).toContainText("1 instance online");
   await p.route("**/console/service?*", (route) => route.fulfill({ status: 500, contentType: "text/html", body: "<h1>Internal error</h1>" }));
@@ -112,7 +113,7 @@ test("an open page says that it can't be kept up to date, and that its service i
   await accessible(p);
   await p.unroute("**/console/service?*");
   await expect(p.locator("#connection")).toBeHidden();
-  await fetch(`${server.url}/nacos/v1/ns/instance?${new URLSearchParams({ serviceName: "leaves", ip: "10.0.0.1", port: "8080" })}`, { method: "DELETE" });
+  await fetch(`${server.url}/nacos/v1/ns/instance?${new URLSearchParams({ serviceName: "leaves", ip: "10.0.4.1", port: "8080" })}`, { method: "DELETE" });
   expect((await fetch(`${server.url}/nacos/v1/ns/service?serviceName=leaves`, { method: "DELETE" })).status).toBe(200);
   await expect(p.locator("#live")).toContainText("Service not found");
   await expect(p.locator("#answer")).toBeEmpty();
@@ -120,9 +121,9 @@ test("an open page says that it can't be kept up to date, and that its service i
 
 test("weight and metadata are checked, applied, told why, and go back", async ({ page: p, watch }) => {
   watch.allow(/400/);
-  await register("weighed", "10.0.0.1");
+  await register("weighed", "10.0.5.1");
   await p.goto(page("weighed"));
-  await p.getByRole("link", { name: "10.0.0.1:8080", exact: true }).click();
+  await p.getByRole("link", { name: "10.0.5.1:8080", exact: true }).click();
   await p.getByRole("link", { name: "Edit weight" }).press("Enter");
   const weight = p.getByRole("textbox", { name: "Weight" });
   await expect(weight).toBeFocused();
@@ -136,7 +137,7 @@ test("weight and metadata are checked, applied, told why, and go back", async ({
   await weight.fill("0.5");
   await expect(p.getByRole("slider", { name: "Weight" })).toHaveValue("0.5");
   // The page follows the instance, and leaves the open form alone.
-  await register("weighed", "10.0.0.1", { weight: "2" });
+  await register("weighed", "10.0.5.1", { weight: "2" });
   await expect(p.locator("#answer")).toContainText("with weight 2.");
   await expect(weight).toHaveValue("0.5");
   await weight.press("Enter");
@@ -182,7 +183,7 @@ test("Drain is in sight on an instance's page, works by keyboard, and the button
 });
 
 test("a service's settings have one bar that names the edits, and a cluster shows only the fields of its check", async ({ page: p }) => {
-  await register("checked", "127.0.0.1", { ephemeral: "false" });
+  await register("checked", "127.0.0.2", { ephemeral: "false" });
   await p.goto(page("checked", "/settings"));
   await keysBound(p);
   const bar = p.locator(".unsaved");
@@ -240,7 +241,7 @@ test("without script a persistent instance is added, its service's cluster descr
 }));
 
 test("G S and the palette lead to services", async ({ page: p }) => {
-  await register("reached", "10.0.0.1");
+  await register("reached", "10.0.6.1");
   await p.goto("/console/configs");
   await goByKey(p, "s");
   await p.waitForURL(/\/console\/services/);
@@ -248,7 +249,7 @@ test("G S and the palette lead to services", async ({ page: p }) => {
   await p.keyboard.type("reached");
   await expect(p.getByRole("option", { name: /^reached/ })).toBeVisible();
   await p.keyboard.press("Enter");
-  await expect(p.getByRole("link", { name: "10.0.0.1:8080", exact: true })).toBeVisible();
+  await expect(p.getByRole("link", { name: "10.0.6.1:8080", exact: true })).toBeVisible();
 });
 
 test("who sends heartbeats is among the clients, with a page that leads to what it registers; who is told over UDP, too", async ({ page: p }) => {
