@@ -122,6 +122,15 @@ func (a *Application) severity() int {
 // List returns the applications of a namespace, by grouping the clients of ops.Clients.Processes. Applications with problems come first.
 // `problems` is the result of ops.ServiceList.Health for the same caller.
 func List(ctx context.Context, o *ops.Ops, c ops.Caller, namespace string, problems map[naming.Key]ops.ServiceHealth) ([]*Application, []clusterquery.MissingNode) {
+	apps, _, missing := ListWithTallies(ctx, o, c, namespace, problems)
+	return apps, missing
+}
+
+// ListWithTallies is like List. It also returns the Tallies that have counted the applications, so that a caller can count single
+// services without reading all instances again.
+func ListWithTallies(
+	ctx context.Context, o *ops.Ops, c ops.Caller, namespace string, problems map[naming.Key]ops.ServiceHealth,
+) ([]*Application, Tallies, []clusterquery.MissingNode) {
 	list, missing := o.Clients.Processes(ctx, c, namespace)
 	apps := groupByName(list)
 	addVanished(o, c, namespace, apps, problems)
@@ -145,7 +154,7 @@ func List(ctx context.Context, o *ops.Ops, c ops.Caller, namespace string, probl
 	}
 	return slices.SortedFunc(maps.Values(apps), func(a, b *Application) int {
 		return cmp.Or(cmp.Compare(a.severity(), b.severity()), strings.Compare(a.Name, b.Name))
-	}), missing
+	}), tallies, missing
 }
 
 func groupByName(list []ops.Process) map[string]*Application {

@@ -45,9 +45,8 @@ type fleet struct {
 }
 
 func (v *view) fleet() *fleet {
-	ctx := v.Ctx.UserContext()
-	apps, missing := applications.List(ctx, v.Ops, v.Caller(), v.Scope(), v.problems())
-	return &fleet{apps, applications.NewTallies(ctx, v.Ops.Services.Visible(v.Caller()), v.problems(), apps), missing}
+	apps, tallies, missing := applications.ListWithTallies(v.Ctx.UserContext(), v.Ops, v.Caller(), v.Scope(), v.problems())
+	return &fleet{apps, tallies, missing}
 }
 
 // named returns the application called `name`. If no such application is running, the result has only the name set.
