@@ -269,11 +269,10 @@ test("who sends heartbeats is among the clients, with a page that leads to what 
   await expect(p).toHaveURL(/transport=beat/);
   await expect(p.locator("#live tbody tr")).not.toContainText("50001");
   await p.locator("#live tbody").getByRole("link", { name: "of-a-client", exact: true }).click();
-  await expect(p.locator("#instances li")).toHaveCount(2);
+  await p.waitForURL(/\/console\/instance\?.*of-a-client/);
+  await expect(p.locator("#services tbody tr")).toHaveCount(2);
   await expect(p.locator("#connections")).toContainText("UDP push");
   await accessible(p);
-  await p.locator("#instances a").first().click();
-  await p.waitForURL(/\/console\/instance\?.*of-a-client/);
 });
 
 test("taking the last instance of a production service offline is confirmed in a dialog", async ({ page: p }) => {
