@@ -11,7 +11,7 @@ test("a list says that it is paused while a row is selected, and then catches up
   const box = page.locator("input[name=row]").first();
   const place = await box.boundingBox();
   await box.check();
-  await expect(page.locator("#connection")).toContainText(/^Paused while you use this page\. Last update: \d\d:\d\d:\d\d\.$/);
+  await expect(page.locator("#connection")).toContainText(/^Paused\. Last update: \d\d:\d\d:\d\d\.$/);
   expect(await box.boundingBox(), "the notice must not move the rows").toEqual(place);
   await accessible(page);
   await server.publish("second.yaml", "a: 1\n");

@@ -77,7 +77,7 @@ func (c *silentNodeCase) checkPages() {
 		tab, editor, matches, review, deletes string
 	}{
 		{c.far, "Clients unknown", "Clients unknown", "Clients unknown", restart, "Clients unknown"},
-		{c.mixed, "2+ in 1 application", "2+ clients", "1+ of 2+ clients", "2+ clients", "2+ clients"},
+		{c.mixed, "Clients 2+ in 1 application", "2+ clients", "1+ of 2+ clients", "2+ clients", "2+ clients"},
 	} {
 		query := page.KeyQuery(one.key)
 		c.check(c.get(page.ConfigURL(one.key, page.TabContent)))
@@ -144,8 +144,8 @@ func (c *silentNodeCase) checkCommands(t *testing.T) {
 		"set g/far.yml open=/x --wait 50ms": {1, "are not counted"},
 	} {
 		var out bytes.Buffer
-		env := cli.Env{Stdout: &out, Stderr: &out, Environ: []string{"NACRE_SERVER=" + c.URL, "NACRE_PASSWORD=" + password}}
-		code := cli.Main(t.Context(), strings.Fields(line), env)
+		environ := []string{"NACRE_SERVER=" + c.URL, "NACRE_PASSWORD=" + password}
+		code := cli.Main(t.Context(), strings.Fields(line), cli.Env{Stdout: &out, Stderr: &out, Environ: environ})
 		says := strings.Contains(out.String(), c.node) && strings.Contains(out.String(), want.text)
 		if code != want.code || !says || strings.Contains(out.String(), "0 of 0") {
 			t.Errorf("nacre %s exits with %d and prints %q, want %d, %q and the node %s", line, code, &out, want.code, want.text, c.node)

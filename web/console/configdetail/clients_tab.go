@@ -52,6 +52,10 @@ func (v *view) listeners() error {
 			Action: pathListeners, Hidden: page.KeyFields(k), Text: text, Select: "state", SelectLabel: w.State, Options: v.stateOptions(state),
 		},
 	}
+	m.Heading = views.TextsIn(v.Words).AllClients
+	if len(x.Missing) > 0 {
+		m.Heading = w.Title
+	}
 	m.Export = configviews.Link{Text: views.TextsIn(v.Words).Export, Href: pathListenersCSV + page.KeyQuery(k, "state", state, "text", text)}
 	switch texts := configviews.TextsIn(v.Words); {
 	case len(x.Rows) > 0:
@@ -68,6 +72,8 @@ func (v *view) listeners() error {
 		m.Empty = v.UnknownClients()
 	case v.status().loss.Total() > 0:
 		m.Empty = components.Empty{Icon: "warning", Title: texts.AllLost, Text: texts.AllLostText}
+	case len(m.Gone.Rows) > 0:
+		m.Empty = components.Empty{Icon: "clients", Title: w.None, Text: w.NoListenersText}
 	default:
 		m.Empty = components.Empty{
 			Icon: "clients", Title: w.NoListeners, Text: w.NoListenersText, Href: page.ConfigURL(k, page.TabSnippets), Action: w.NoListenersAction,
