@@ -203,18 +203,21 @@ func (n *clusterNode) serveQueries(nodes *clusterquery.Nodes) {
 		n.peers.Handle(method, peer.Handler(h))
 	}
 	nodes.Peers = queriedPeers{n.peers, n.members}
-	nodes.Self = func() clusterquery.Member {
-		return clusterquery.Member{ID: n.backend.ID(), Name: n.members.Self().Addr(), NodeName: n.settings.NodeName}
-	}
+	nodes.Self = func() clusterquery.Member { return n.queried(n.members.Self()) }
 	nodes.Others = func() []clusterquery.Member {
 		var others []clusterquery.Member
 		for _, m := range n.members.All() {
 			if m.ID != "" && !m.Self {
-				others = append(others, clusterquery.Member{ID: m.ID, Name: m.Addr(), NodeName: m.Name})
+				others = append(others, n.queried(m))
 			}
 		}
 		return others
 	}
+}
+
+// queried returns a member as queries name it.
+func (n *clusterNode) queried(m cluster.Member) clusterquery.Member {
+	return clusterquery.Member{ID: m.ID, Name: m.Addr(), NodeName: m.Name, SharesName: n.members.SharesName(m)}
 }
 
 // run serves other nodes and keeps the member list up to date until ctx ends.
@@ -232,6 +235,7 @@ func (n *clusterNode) run(ctx context.Context) error {
 		start("cluster creation", n.bootstrapper.Run)
 	}
 	start("former members", n.forgetFormerMembers)
+	start("unmet voters", n.learnAboutVoters)
 	start("comparing cluster keys", n.watchKeys)
 	start("scaling down", n.removeScaledAway)
 	if e, ok := n.backend.(*embedded); ok {
@@ -264,6 +268,20 @@ func (n *clusterNode) olderNodes() string {
 		n.isUpgraded.Store(true)
 	}
 	return fix
+}
+
+// learnAboutVoters asks the other nodes about the voters that this node has never met, until ctx ends.
+func (n *clusterNode) learnAboutVoters(ctx context.Context) error {
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-clock.NextTick(membershipInterval):
+		}
+		if n.backend.Ready() == nil { // otherwise, its list of voters may be out of date
+			n.members.LearnAbout(ctx, n.backend.Voters())
+		}
+	}
 }
 
 // forgetInterval is how often former members are cleaned up.

@@ -2,10 +2,13 @@ package app
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/quorum"
+	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacre"
 )
@@ -27,6 +30,9 @@ func (o clusterOperator) State() nacre.ClusterState {
 	report := o.check(context.Background())
 	at := map[string]int{}
 	for _, m := range o.cluster.members.Shown() {
+		if m.State == cluster.Down && report.IsRemoved(m.ID) { // it is about to be forgotten
+			continue
+		}
 		if m.ID != "" {
 			at[m.ID] = len(st.Members)
 		}
@@ -41,6 +47,9 @@ func (o clusterOperator) State() nacre.ClusterState {
 		return st
 	}
 	for _, s := range servers {
+		if report.IsRemoved(s.ID) { // this node may have missed the removal
+			continue
+		}
 		i, known := at[s.ID]
 		if !known { // in the raft group, but with an unknown address
 			i = len(st.Members)
@@ -59,7 +68,7 @@ func (o clusterOperator) State() nacre.ClusterState {
 			m.Role = "leader"
 		}
 	}
-	st.Needed = st.Voters/2 + 1
+	st.Needed = quorum.Majority(st.Voters)
 	return st
 }
 
@@ -99,12 +108,13 @@ func (o clusterOperator) Transfer(ctx context.Context, member string) error {
 
 // find returns the ID of the member with the given ID, ID prefix, node-name or address.
 func (o clusterOperator) find(name string) (string, error) {
-	var found []string
+	var found, described []string
 	for _, m := range o.State().Members {
 		isExact := name != "" && slices.Contains([]string{m.ID, m.Name, m.Address}, name)
 		isPrefix := len(name) >= 4 && strings.HasPrefix(m.ID, name)
 		if m.ID != "" && (isExact || isPrefix) {
 			found = append(found, m.ID)
+			described = append(described, fmt.Sprintf("%s at %s (%s)", m.ID, m.Address, m.State))
 		}
 	}
 	switch len(found) {
@@ -113,7 +123,7 @@ func (o clusterOperator) find(name string) (string, error) {
 	case 0:
 		return "", fault.New(fault.NotFound, "no member with the ID, name or address %s", name)
 	}
-	return "", fault.New(fault.Conflict, "%d members match %s: %s; use the full ID", len(found), name, strings.Join(found, ", "))
+	return "", fault.New(fault.Conflict, "%d members match %s: %s; use the full ID", len(found), name, strings.Join(described, ", "))
 }
 
 // membership returns nil on a standalone node.

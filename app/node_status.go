@@ -87,6 +87,7 @@ func (s nodeStatus) addCluster(n *clusterquery.Node) {
 		return
 	}
 	n.HTTPAddr, n.LeaderID, n.Voters = s.nodeName(), s.backend.Leader(), s.backend.Voters()
+	n.Removed = s.backend.Removed()
 	if n.Leader = n.LeaderID == n.ID; !n.Leader {
 		return
 	}

@@ -35,7 +35,7 @@ func newOperations(n *node, later *callbacks) *operations {
 		Rollouts: n.rollouts, Observe: n.nodes.Observe,
 		Naming: n.naming, Locks: n.locks, Nodes: n.nodes,
 		Notify: n.notify, Feed: n.feed, FeedPast: n.feedPast, Timeline: n.timeline,
-		Connections: later, Members: n.membership(), SetLogLevel: n.setLogLevel,
+		Connections: later, Members: n.membership(), SetLogLevel: n.setLogLevel, UnstoredDown: n.unstoredDown,
 		Backups: backups, Encryption: encryption, Check: n.checkStates, Diagnosis: n.diagnosis,
 		Clock: n.clock, Log: n.log, Strong: n.confirmer.Strong, Doubt: n.emptyGuard.Doubt, IsCutOff: n.isCutOff,
 		MinTimeout: n.tuning.Timeouts.Part,

@@ -38,6 +38,7 @@ func (s *operations) Recorder() *incidents.Recorder {
 		Delay: s.tuning.IncidentDelay, Requests: s.tuning.Record,
 		Ready: func() bool { return s.backend.Ready() == nil }, Leads: s.Leads, Strong: s.confirmer.Strong,
 		Item: s.configs.Item, Checker: notingChecker{s.incidentChecks, s.nodes}, Visitors: s.nodes.Visitors, Report: s.nodes.SetHealth,
+		UnstoredDown: s.unstoredDown, HasLeft: o.hasLeft,
 		Nodes: o.members, Usage: o.usage, Crashed: s.crashes.Store, Changes: o.changesBefore, Served: o.served, Undone: o.undone, Kept: o.kept,
 		Notified: func(i *timeline.Incident, ended bool) bool { return events.Notified(s.notify, i, ended) },
 	})
@@ -55,7 +56,7 @@ func (c notingChecker) Check(list []*health.Instance, every time.Duration) error
 }
 
 // downSince returns when each member that is down was last seen, by ID.
-func (s observer) downSince() map[string]int64 {
+func (s *store) downSince() map[string]int64 {
 	down := make(map[string]int64)
 	if s.cluster != nil {
 		for _, m := range s.cluster.members.All() {
@@ -67,10 +68,35 @@ func (s observer) downSince() map[string]int64 {
 	return down
 }
 
+// unstoredDown returns the members that went down while this node can't store that.
+func (s *store) unstoredDown() (list []timeline.Node) {
+	if s.cluster == nil || s.backend.Ready() == nil || s.backend.Removed() {
+		return nil
+	}
+	down := s.downSince()
+	for _, n := range s.timeline.Head().Nodes {
+		// A member that this node hasn't seen since its own start went down at an unknown time.
+		if n.DownMs == 0 && down[n.ID] >= s.started.UnixMilli() {
+			n.DownMs = down[n.ID]
+			list = append(list, n)
+		}
+	}
+	return list
+}
+
+// hasLeft reports whether there is a raft group, and the node with this ID is no part of it.
+func (s observer) hasLeft(id string) bool {
+	e, isEmbedded := s.backend.(*embedded)
+	return isEmbedded && !e.IsMember(id)
+}
+
 func (s observer) members(ctx context.Context) (all []timeline.Node) {
 	down := s.downSince()
 	report := s.check(ctx)
 	for _, a := range report.Answers {
+		if !report.HasJoined(a.ID) {
+			continue
+		}
 		n := timeline.Node{ID: a.ID, Name: a.DisplayName(), StartedMs: a.Value.StartedMs, Leader: a.Local && s.cluster != nil}
 		if s.cluster == nil {
 			n.ID, n.Name = "", ""

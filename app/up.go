@@ -2,6 +2,7 @@ package app
 
 import (
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/quorum"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/ops/checks"
 )
@@ -9,6 +10,9 @@ import (
 // shownState returns the state of a member for operators, and its reason. Gossip only knows whether a process runs, so
 // a member that runs but is not up is shown as suspicious.
 func shownState(m cluster.Member, report *checks.Report) (cluster.State, string) {
+	if report.IsRemoved(m.ID) {
+		return cluster.Isolation, cluster.ReasonRemoved
+	}
 	state := m.ShownState()
 	runs := state == cluster.Up || report.Stalls(m.ID) > 0 || hasDiverged(report, m.ID)
 	if why := report.WhyNotUp(m.ID); runs && why != "" {
@@ -39,5 +43,5 @@ func (s *node) size() (members, needed int) {
 		return 1 + len(s.nodes.Others()), 1
 	}
 	voters := len(s.backend.Voters())
-	return voters, voters/2 + 1
+	return voters, quorum.Majority(voters)
 }

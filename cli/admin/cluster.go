@@ -72,7 +72,7 @@ func showMembers(out io.Writer, s *client.ClusterState) error {
 		if hasNames {
 			fmt.Fprint(w, output.OrDash(m.Name), "\t")
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s\t%s\t%s\n", output.OrDash(m.Address), m.State, m.Role, m.Lag, output.OrDash(m.Version), output.OrDash(m.ID), output.OrDash(m.Why))
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", output.OrDash(m.Address), m.State, m.Role, lagOf(s, m), output.OrDash(m.Version), output.OrDash(m.ID), output.OrDash(m.Why))
 	}
 	if err := w.Flush(); err != nil {
 		return err
@@ -82,6 +82,15 @@ func showMembers(out io.Writer, s *client.ClusterState) error {
 	}
 	_, err := fmt.Fprint(out, s.QuorumText())
 	return err
+}
+
+// lagOf returns a member's lag, or a dash if no leader has measured it.
+func lagOf(s *client.ClusterState, m client.ClusterMember) string {
+	isOutOfTouch := m.Role == "none" || m.State == "DOWN" || m.State == "ISOLATION"
+	if m.Lag == 0 && (isOutOfTouch || s.Leader == "") {
+		return "-"
+	}
+	return fmt.Sprint(m.Lag)
 }
 
 // RemoveCmd removes a member from the cluster.
@@ -99,7 +108,8 @@ func (*RemoveCmd) Help() string {
 // Run implements the command.
 func (c *RemoveCmd) Run(env *command.Env, server *client.Client) error {
 	return changeCluster(env, server, "/cluster/remove", apitypes.RemoveMemberBody{Member: c.Member, Force: c.Force}, func(s *client.ClusterState) string {
-		return c.Member + " was removed from the cluster. Stop the node if it is still running.\n" + s.QuorumText()
+		return c.Member + " was removed from the cluster. Stop the node if it is still running.\n" + s.QuorumText() +
+			"Delete its address from the member list of each node, and from the settings of applications and proxies.\n"
 	})
 }
 

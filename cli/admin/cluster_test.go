@@ -55,6 +55,7 @@ func TestClusterCommandsPrintServerResponses(t *testing.T) {
 	}{
 		{"members", "members", "GET /nacre/v1/cluster ", "Of 3 voters, 2 are up and 2 are required; tolerates 0 more failures.", "", command.ExitOK},
 		{"members that are away", "members", "GET /nacre/v1/cluster ", "it was not reached yet", "", command.ExitOK},
+		{"unknown lag", "members", "GET /nacre/v1/cluster ", "DOWN   none    -  ", "", command.ExitOK},
 		{"remove", "remove 10.0.0.3:8848", `POST /nacre/v1/cluster/remove {"member":"10.0.0.3:8848","force":false}`, "10.0.0.3:8848 was removed from the cluster. Stop the node if it is still running.\nOf 3 voters, 2 are up", "", command.ExitOK},
 		{"remove by force", "remove ab --force", `POST /nacre/v1/cluster/remove {"member":"ab","force":true}`, "ab was removed from the cluster.", "", command.ExitOK},
 		{"a removal that is refused", "remove last", `POST /nacre/v1/cluster/remove {"member":"last","force":false}`, "", "the cluster would stand still", command.ExitFail},

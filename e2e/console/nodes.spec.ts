@@ -121,7 +121,7 @@ test("a node without a majority says that it is read-only, and still shows what 
   await expect((await unfolded(page, host(cluster.others[0].url))).getByRole("link", { name: "Replace" })).toBeVisible();
   const left = await unfolded(page, host(cluster.others[1].url));
   await left.locator("summary", { hasText: "Remove node" }).click();
-  await expect(left.locator(".sure-panel:visible")).toContainText("only 1 of them are up, 2 required");
+  await expect(left.locator(".sure-panel:visible")).toContainText("only 1 of them up, and needs 2");
   await left.getByRole("textbox").fill("half a na");
   await refreshWasDue(left);
   await expect(left.getByRole("textbox")).toHaveValue("half a na");

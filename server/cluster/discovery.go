@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
 	"net"
 	"os"
 	"path/filepath"
@@ -107,6 +108,7 @@ func (m *Members) seek(ctx context.Context) {
 	m.decided.Store(!timedOut.Load())
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.pruneFormer()
 	m.refused = slices.DeleteFunc(results, func(c candidate) bool { return !c.refused })
 	m.unresolved = strings.Join(unresolved, ", ") // only now, when the members behind new addresses have answered
 }
@@ -269,7 +271,7 @@ func (m *Members) storeResult(c candidate) {
 
 // Handlers returns the methods that other nodes can call.
 func (m *Members) Handlers() map[string]Handler {
-	return map[string]Handler{methodHello: m.serveHello}
+	return map[string]Handler{methodHello: m.serveHello, methodDescribe: m.serveDescribe}
 }
 
 // hello asks the node at a peer address to describe itself. A node that wants to join sends its own description.
@@ -326,6 +328,9 @@ func (m *Members) loadRemembered() {
 		return
 	}
 	for _, w := range list {
+		if w.Former != "" {
+			m.former[w.Former] = true
+		}
 		if w.check() == nil && w.ID != m.self.ID {
 			k := w.member()
 			k.inherited = w.SeenFrom != m.startAddr
@@ -367,6 +372,9 @@ func (m *Members) saveRemembered(before []byte) []byte {
 			w.SeenFrom = m.startAddr
 		}
 		list = append(list, w)
+	}
+	for _, addr := range slices.Sorted(maps.Keys(m.former)) {
+		list = append(list, wireMember{Former: addr})
 	}
 	m.mu.Unlock()
 	b, err := json.Marshal(list)

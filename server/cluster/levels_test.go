@@ -104,7 +104,7 @@ func TestGossipAdmitsNoTooOldNodeThroughAThird(t *testing.T) {
 
 func TestRemovedMemberIsNotShownAsStarting(t *testing.T) {
 	m := Member{State: Starting, Removed: true}.wire().member()
-	if m.ShownState() != Isolation || m.Reason != reasonRemoved {
+	if m.ShownState() != Isolation || m.Reason != ReasonRemoved {
 		t.Errorf("other nodes show %s (%s)", m.ShownState(), m.Reason)
 	}
 }

@@ -79,8 +79,8 @@ type Member struct {
 // StartedBefore reports whether the member's process started before a time in ms since 1970, by its own clock.
 func (m Member) StartedBefore(ms int64) bool { return m.startedMs < ms }
 
-// reasonRemoved is the Reason of a removed member.
-const reasonRemoved = "it was removed from the cluster"
+// ReasonRemoved is the Reason of a removed member.
+const ReasonRemoved = "it was removed from the cluster"
 
 // ShownState returns the state that operators see. A removed member hands its clients over like one that is starting
 // or stopping, but it won't come up. A refused member counts as down, but starting it doesn't help.
@@ -138,6 +138,8 @@ type wireMember struct {
 	Moved bool `json:"m,omitempty"`
 	// SeenFrom is the address that this node had when it last saw the member.
 	SeenFrom string `json:"s,omitempty"`
+	// Former is the listed address of a former member. Such an entry has no other fields.
+	Former string `json:"d,omitempty"`
 }
 
 // maxHost limits the length of host names, so that a member's description fits into gossip.
@@ -160,7 +162,7 @@ func (w wireMember) member() Member {
 	if w.Up {
 		m.State, m.Reason = Up, ""
 	} else if w.Removed {
-		m.Removed, m.Reason = true, reasonRemoved
+		m.Removed, m.Reason = true, ReasonRemoved
 	}
 	return m
 }

@@ -85,9 +85,10 @@ type Members struct {
 	published  map[string]Member     // last published state, by ID
 	losses     map[string]*loss      // of the members that are down, by lossKey
 	list       []candidate
-	refused    []candidate // those that were refused in the last round of discovery
-	unresolved string      // see Unresolved
-	order      []string    // sorted keys of `known`, so that Owner needn't sort
+	former     map[string]bool // the listed addresses of former members; see noteFormer
+	refused    []candidate     // those that were refused in the last round of discovery
+	unresolved string          // see Unresolved
+	order      []string        // sorted keys of `known`, so that Owner needn't sort
 }
 
 // New creates Members and starts to listen for gossip. Call Run to start it, or Close if it is not run.
@@ -109,6 +110,7 @@ func New(cfg Config) (*Members, error) {
 	m := &Members{
 		cfg: cfg, self: cfg.Self, wake: make(chan struct{}, 1), firstSeekDone: make(chan struct{}), alive: make(map[string]wireMember),
 		acked: make(map[string]time.Time), known: make(map[string]Member), published: make(map[string]Member),
+		former: make(map[string]bool),
 	}
 	m.self.Run, m.self.startedMs = hex.EncodeToString(raw[:]), clock.Millis(cfg.Clock)
 	m.self.Self, m.self.State, m.self.Reason = true, Starting, "starting"
@@ -152,7 +154,7 @@ func (m *Members) SetStopping() {
 }
 
 // SetRemoved announces that this node accepts no requests, because it was removed from the cluster.
-func (m *Members) SetRemoved() { m.setState(false, true, reasonRemoved) }
+func (m *Members) SetRemoved() { m.setState(false, true, ReasonRemoved) }
 
 func (m *Members) setState(up, removed bool, reason string) {
 	m.mu.Lock()
@@ -174,7 +176,7 @@ func (m *Members) triggerRefresh() {
 }
 
 // All returns all members including this node, sorted by address. Listed members that were never reached have
-// no ID.
+// no ID. Former members are left out, even if they are still listed.
 func (m *Members) All() []Member {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -187,7 +189,8 @@ func (m *Members) all() []Member {
 		out = append(out, m.member(id))
 	}
 	for _, c := range m.list {
-		if !c.self && !slices.ContainsFunc(out, func(o Member) bool { return o.ID != "" && c.matches(o) }) {
+		isFormer := m.former[c.entry.Addr()] && !c.refused
+		if !c.self && !isFormer && !slices.ContainsFunc(out, func(o Member) bool { return o.ID != "" && c.matches(o) }) {
 			out = append(out, c.member())
 		}
 	}
@@ -328,6 +331,7 @@ func (m *Members) Forget(id string) {
 	if _, ok := m.known[id]; !ok {
 		return
 	}
+	m.noteFormer(m.known[id])
 	delete(m.known, id)
 	m.sortIDs()
 	if before, ok := m.published[id]; ok {

@@ -186,7 +186,8 @@ func (r *ActivityRow) Place() (namespace, group string) {
 func (o Activity) NodeIsDown(c Caller, name string) (isDown, isMember bool) {
 	for _, n := range o.d.Timeline.Head().Nodes {
 		if n.Name == name && c.MaySome(auth.View, auth.Resource{}) {
-			return n.DownMs != 0, true
+			isUnstored := slices.ContainsFunc(o.unstoredDown(), func(x timeline.Node) bool { return x.ID == n.ID })
+			return n.DownMs != 0 || isUnstored, true
 		}
 	}
 	return false, false

@@ -104,7 +104,9 @@ type rowSource func(o Activity, ctx context.Context, s *activityScope, most int)
 // rowSources lists the functions that produce all activity rows other than configuration changes. Each function itself
 // applies the query's filter by kind and the caller's permissions. eventRows must come last, because it omits the events
 // that the rows of incidents and of operators' actions already show.
-var rowSources = []rowSource{Activity.requestRows, Activity.rolloutRows, Activity.incidentRows, Activity.actionRows, Activity.eventRows}
+var rowSources = []rowSource{
+	Activity.requestRows, Activity.rolloutRows, Activity.incidentRows, Activity.actionRows, Activity.unstoredRows, Activity.eventRows,
+}
 
 // ComparePositions orders the positions of rows, the oldest first.
 func ComparePositions(a, b config.ChangePosition) int {

@@ -53,7 +53,7 @@ func (o Nodes) WithNames(text string) string {
 // Readiness returns the parts of this node's state that tell whether the cluster accepts writes.
 func (o Nodes) Readiness() clusterquery.Node {
 	n := o.d.Nodes.LocalNode()
-	return clusterquery.Node{Database: n.Database, LeaderID: n.LeaderID, Voters: n.Voters, Reaches: n.Reaches}
+	return clusterquery.Node{Database: n.Database, LeaderID: n.LeaderID, Voters: n.Voters, Reaches: n.Reaches, Removed: n.Removed}
 }
 
 // Check returns the states of all nodes and the findings of the checks. Callers who may view only some things get the

@@ -69,6 +69,8 @@ type Deps struct {
 	Connections ClientConnections
 	// Members is nil on a standalone server.
 	Members Membership
+	// UnstoredDown is incidents.RecorderConfig.UnstoredDown.
+	UnstoredDown func() []timeline.Node
 	// SetLogLevel returns an Invalid fault for an unknown level.
 	SetLogLevel func(level string) error
 

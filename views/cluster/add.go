@@ -33,8 +33,8 @@ type AddNode struct {
 }
 
 // QuorumRow is a row of the quorum table. For a stage, such as "With one more node", it shows the number of
-// members, the quorum, and how many members may fail.
-type QuorumRow struct{ Stage, Members, Needed, Tolerated string }
+// voters, how many of them are up, the quorum, and how many more may fail.
+type QuorumRow struct{ Stage, Members, Up, Needed, Tolerated string }
 
 // Ports lists the ports that must be open on a node: Apps for applications and browsers, Nodes for other
 // nodes.

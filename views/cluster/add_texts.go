@@ -8,14 +8,16 @@ type AddTexts struct {
 	Add, AddLead                     string
 	AddShared                        string // name of the database
 	Replace, ReplaceLead             string // ReplaceLead: node
-	ReplaceGone                      string // node
+	ReplaceGone, ReplaceNamed        string // node
 	ReplaceShared, ReplaceLost       string // node
 	Single, SingleLead, SingleShared string
 	SingleTitle                      string
 
 	Changes, ChangesSame, ChangesMore string // ChangesSame, ChangesMore: members, quorum, tolerated failures
-	ChangesReplace                    string // members, quorum, tolerated failures
-	ChangesShared                     string
+	ChangesReplace, ChangesRises      string // members, quorum, tolerated failures
+	ChangesDone                       string // members, quorum, tolerated failures
+	Up                                string
+	ChangesNone, ChangesShared        string
 	Stage, Members, Quorum, Tolerated string
 	Now, OneMore, TwoMore, Both       string
 	After                             string
@@ -43,6 +45,8 @@ type AddTexts struct {
 	CertificateText                    string // paths of the certificate and its key
 	Same                               string // environment variable
 	List, ListText                     string // ListText: settings
+	Files, FilesText                   string // FilesText: paths
+	Own, OwnText                       string // OwnText: settings
 	Tokens, TokensText                 string // TokensText: path
 	Open, OpenText                     string
 	OpenNode, OpenApps                 string
@@ -55,7 +59,7 @@ type AddTexts struct {
 	Copying                            string // applied entries, all entries
 	Offline, Refused, Starting         string
 	Old, OldWait, OldItself            string
-	OldDone, OldShared                 string
+	OldDone, OldShared, OldNoLeader    string
 }
 
 var addTexts = i18n.Add(&englishAdd, &chineseAdd)
@@ -68,6 +72,7 @@ var englishAdd = AddTexts{
 	AddShared: "Start Nacre on another machine with the database %s. It joins the cluster automatically.",
 	Replace:   "Replace", ReplaceLead: "Start the new node first, then remove %s. The cluster keeps its fault tolerance.",
 	ReplaceGone:   "%s is down. A new node at the same address replaces it automatically. If you use another address, remove the old node afterwards.",
+	ReplaceNamed:  "%s is down. A new node with the same node-name replaces it automatically, at any address.",
 	ReplaceShared: "Start the new node and stop %s, in any order.",
 	ReplaceLost:   "%s is down. Start a new node with the same database, at any address.",
 	Single:        "Create cluster", SingleTitle: "Create a cluster",
@@ -77,6 +82,10 @@ var englishAdd = AddTexts{
 	Changes: "Fault tolerance", ChangesSame: "With %s voter{|s}, the quorum is %s and the fault tolerance is %s: no improvement. Add two nodes instead.",
 	ChangesMore:    "With %s voter{|s}, the quorum is %s and the fault tolerance is %s.",
 	ChangesReplace: "Until you remove the old node, there are %s voter{|s}, the quorum is %s and the fault tolerance is %s.",
+	ChangesRises:   "With %s voter{|s}, the quorum rises to %s, and the fault tolerance stays %s.",
+	ChangesDone:    "The cluster has %s voter{|s}, a quorum of %s and a fault tolerance of %s.",
+	ChangesNone:    "No node can join until the cluster has a quorum again.",
+	Up:             "Up",
 	ChangesShared:  "There is no quorum: every node accepts writes while it can reach the database, and clients are spread across all nodes.",
 	Stage:          "Stage", Members: "Voters", Quorum: "Quorum", Tolerated: "Tolerated failures",
 	Now: "Now", OneMore: "With one more node", TwoMore: "With two more nodes", Both: "Before the old node is removed", After: "After removal",
@@ -100,6 +109,8 @@ var englishAdd = AddTexts{
 	Database: "Database", DatabaseText: "%s, set in %s, the same as on this node", Same: "Use the same %s as the existing nodes.",
 	Certificate: "Certificate", CertificateText: "Valid for the address of the new machine: certificate in %s, private key in %s",
 	List: "Member list", ListText: "Add the new node to %s. Nodes use this list when they start with an empty data folder",
+	Files: "Files", FilesText: "Copy to the same paths on the new machine: %s",
+	Own: "Own settings", OwnText: "Not copied from this node, because each node needs its own value: %s",
 	Tokens: "Access tokens", TokensText: "Copy %s to the data folders of the other nodes so that existing access tokens stay valid",
 	Open: "Required ports", OpenText: "All nodes must reach each other's cluster ports. All ports use TCP.",
 	OpenNode: "Node", OpenApps: "Applications and browsers", OpenNodes: "Other nodes", OpenBoth: "%s (TCP and UDP)", NewNode: "New node",
@@ -108,10 +119,11 @@ var englishAdd = AddTexts{
 	NoneJoining: "No nodes are joining.", Joining: "Nodes that are joining: %s",
 	Voter: "Voter", Online: "Online", Requesting: "Requesting to join", Copying: "Copying data: %s of %s entr{y|ies}",
 	Offline: "Offline", Refused: "Refused", Starting: "Starting",
-	Old: "Remove old node", OldWait: "Wait until the new node is a voter. Removing the old node earlier reduces fault tolerance.",
-	OldItself: "Automatic once the new node is a voter.",
-	OldDone:   "The old node is no longer a member. Stop it if it is still running, and do not reuse its data folder.",
-	OldShared: "Automatic: the old node is removed ten minutes after it stops, unless a member list still contains it.",
+	Old: "Remove old node", OldWait: "Wait until the new node is a voter. Removing the old node earlier can reduce the fault tolerance.",
+	OldNoLeader: "No node can be removed until the cluster has a leader.",
+	OldItself:   "Automatic once the new node is a voter.",
+	OldDone:     "The old node is no longer a member. Stop it if it is still running, do not reuse its data folder, and update the member lists if the address has changed.",
+	OldShared:   "Automatic: the old node is removed ten minutes after it stops, unless a member list still contains it.",
 }
 
 var chineseAdd = AddTexts{
@@ -119,6 +131,7 @@ var chineseAdd = AddTexts{
 	AddShared: "使用数据库 %s 在另一台机器上启动 Nacre，它会自动加入集群。",
 	Replace:   "替换", ReplaceLead: "先启动新节点，再移除 %s，集群的容错能力保持不变。",
 	ReplaceGone:   "%s 已离线。相同地址的新节点会自动替换它；如使用其他地址，请随后移除旧节点。",
+	ReplaceNamed:  "%s 已离线。node-name 相同的新节点会自动替换它，地址不限。",
 	ReplaceShared: "启动新节点并停止 %s，先后顺序不限。",
 	ReplaceLost:   "%s 已离线。请使用相同的数据库启动新节点，地址不限。",
 	Single:        "组建集群", SingleTitle: "组建集群",
@@ -128,6 +141,10 @@ var chineseAdd = AddTexts{
 	Changes: "容错能力", ChangesSame: "%s 个投票节点时，至少需要 %s 个在线，可容忍 %s 个节点故障，容错能力没有提升。建议添加两个节点。",
 	ChangesMore:    "%s 个投票节点时，至少需要 %s 个在线，可容忍 %s 个节点故障。",
 	ChangesReplace: "移除旧节点之前，有 %s 个投票节点，至少需要 %s 个在线，可容忍 %s 个节点故障。",
+	ChangesRises:   "%s 个投票节点时，所需的在线节点增加到 %s 个，仍只能容忍 %s 个节点故障。",
+	ChangesDone:    "集群有 %s 个投票节点，至少需要 %s 个在线，可容忍 %s 个节点故障。",
+	ChangesNone:    "过半节点恢复之前，新节点无法加入。",
+	Up:             "在线节点",
 	ChangesShared:  "不要求过半节点在线：只要能连接数据库，每个节点都可写入，客户端分布在所有节点上。",
 	Stage:          "阶段", Members: "投票节点", Quorum: "最少在线节点", Tolerated: "可容忍故障数",
 	Now: "现在", OneMore: "增加一个节点", TwoMore: "增加两个节点", Both: "移除旧节点之前", After: "移除之后",
@@ -151,6 +168,8 @@ var chineseAdd = AddTexts{
 	Database: "数据库", DatabaseText: "%s，在 %s 中设置，与本节点相同", Same: "%s 必须与现有节点的设置相同。",
 	Certificate: "证书", CertificateText: "对新机器的地址有效：证书放在 %s，私钥放在 %s",
 	List: "成员列表", ListText: "请将新节点加入 %s。节点从空的数据目录启动时会使用该列表",
+	Files: "文件", FilesText: "复制到新机器的相同路径：%s",
+	Own: "节点专属设置", OwnText: "每个节点的值各不相同，因此未从本节点复制：%s",
 	Tokens: "访问令牌", TokensText: "将 %s 复制到其他节点的数据目录，使现有访问令牌保持有效",
 	Open: "需开放的端口", OpenText: "所有节点必须能相互访问集群端口，均为 TCP。",
 	OpenNode: "节点", OpenApps: "应用和浏览器", OpenNodes: "其他节点", OpenBoth: "%s（TCP 和 UDP）", NewNode: "新节点",
@@ -159,8 +178,9 @@ var chineseAdd = AddTexts{
 	NoneJoining: "目前没有节点正在加入。", Joining: "正在加入的节点：%s",
 	Voter: "投票节点", Online: "在线", Requesting: "正在请求加入", Copying: "正在复制数据：%s/%s 条",
 	Offline: "离线", Refused: "被拒绝", Starting: "启动中",
-	Old: "移除旧节点", OldWait: "请等待新节点成为投票节点，提前移除旧节点会降低容错能力。",
-	OldItself: "新节点成为投票节点后自动完成。",
-	OldDone:   "旧节点已不在集群中。如仍在运行请将其停止，且不要再使用其数据目录。",
-	OldShared: "自动完成：旧节点停止十分钟后移除，除非成员列表中仍包含它。",
+	Old: "移除旧节点", OldWait: "请等待新节点成为投票节点，提前移除旧节点可能降低容错能力。",
+	OldNoLeader: "集群选出 Leader 之前，无法移除节点。",
+	OldItself:   "新节点成为投票节点后自动完成。",
+	OldDone:     "旧节点已不在集群中。如仍在运行请将其停止，不要再使用其数据目录；如果地址已改变，请更新成员列表。",
+	OldShared:   "自动完成：旧节点停止十分钟后移除，除非成员列表中仍包含它。",
 }

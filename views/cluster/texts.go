@@ -78,10 +78,6 @@ type Texts struct {
 	TransferText                            string
 	TransferStays                           string
 	Transferred                             string // node
-	Remove, RemoveTitle                     string // RemoveTitle: node
-	RemoveText, RemoveBelow                 string // RemoveText: members, quorum, tolerated failures; RemoveBelow: members up, quorum
-	RemoveStays                             string
-	Removed, RemoveUnknown                  string // Removed: node
 	UnknownVoter                            string
 
 	BackupTab                             string
@@ -154,10 +150,7 @@ var english = Texts{
 	Clients:      "Clients",
 	Reached:      "%s ms", NotReached: "No response", Unknown: "Unknown",
 	Transfer: "Make leader", TransferTitle: "Transfer leadership to %s?", TransferText: "Writes pause for a few hundred milliseconds.", TransferStays: "Clients stay connected and can read.",
-	Transferred: "%s is now the leader.",
-	Remove:      "Remove node", RemoveTitle: "Remove %s from the cluster?", RemoveText: "The cluster keeps %s node{|s}, with a quorum of %s and a fault tolerance of %s.", RemoveStays: "The node keeps running and keeps its data.",
-	RemoveBelow: "Warning: only %s of them are up, %s required. The cluster will refuse writes until more nodes are up.",
-	Removed:     "Removed %s from the cluster.", RemoveUnknown: "This node is not a member of the cluster.",
+	Transferred:  "%s is now the leader.",
 	UnknownVoter: "Unknown voter",
 
 	BackupTab: "Backup and encryption",
@@ -227,10 +220,7 @@ var chinese = Texts{
 	Clients:      "客户端",
 	Reached:      "%s 毫秒", NotReached: "无响应", Unknown: "未知",
 	Transfer: "设为 Leader", TransferTitle: "将 Leader 转移到 %s？", TransferText: "写入会暂停几百毫秒。", TransferStays: "客户端保持连接，读取不受影响。",
-	Transferred: "%s 已成为 Leader。",
-	Remove:      "移除节点", RemoveTitle: "从集群移除 %s？", RemoveText: "移除后剩余 %s 个节点，至少 %s 个在线才能写入，可容忍 %s 个节点故障。", RemoveStays: "该节点会继续运行，数据也会保留。",
-	RemoveBelow: "警告：其中仅 %s 个在线，至少需要 %s 个。在更多节点恢复之前，集群将拒绝写入。",
-	Removed:     "已从集群移除 %s。", RemoveUnknown: "该节点不在集群中。",
+	Transferred:  "%s 已成为 Leader。",
 	UnknownVoter: "未知投票节点",
 
 	BackupTab: "备份与加密",

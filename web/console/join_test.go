@@ -24,7 +24,7 @@ func TestAddAndReplaceNode(t *testing.T) {
 	s, old := sites[lead], sites[(lead+1)%3]
 	s.get("/console/cluster").is(200, "Add node", "Replace")
 	page := s.get("/console/cluster/add?at=10.0.0.4:8848").is(200, "With 4 voters, the quorum is 3 and the fault tolerance is 1: no improvement.",
-		"With two more nodes 5 3 2", "Waiting for 10.0.0.4:8848", "NACRE_CLUSTER_KEY, the same as on this node", "9849, 7848, 7849 (TCP and UDP)").hides("the key of a cluster in a test", "loopback")
+		"With two more nodes 5 5 3 2", "Waiting for 10.0.0.4:8848", "NACRE_CLUSTER_KEY, the same as on this node", "9849, 7848, 7849 (TCP and UDP)").hides("the key of a cluster in a test", "loopback")
 	file := filepath.Join(t.TempDir(), "nacre.yaml")
 	if err := os.WriteFile(file, []byte(codeOf(page.body, "file")), 0o600); err != nil {
 		t.Fatal(err)
@@ -44,11 +44,11 @@ func TestAddAndReplaceNode(t *testing.T) {
 	}
 
 	at := c.Add().Members().Self().Addr()
-	s.shows("/console/cluster/add?at="+at, at+" has joined the cluster", "With 5 voters, the quorum is 3 and the fault tolerance is 2.")
+	s.shows("/console/cluster/add?at="+at, at+" has joined the cluster", "The cluster has 4 voters, a quorum of 3 and a fault tolerance of 1.")
 	replace := "/console/cluster/add?" + url.Values{"replace": {old.Members().Self().ID}}.Encode()
 	s.get(replace).is(200, "Replace "+old.Members().Self().Addr(), "Until you remove the old node, there are 5 voters", "Wait until the new node is a voter")
-	s.get(replace+"&at="+at).is(200, "The cluster keeps 3 nodes, with a quorum of 2 and a fault tolerance of 1", "Remove node")
-	s.post("/console/cluster/remove", url.Values{"id": {old.Members().Self().ID}}).is(303)
+	s.shows(replace+"&at="+at, "there are 4 voters", "The cluster keeps 3 nodes, with a quorum of 2 and a fault tolerance of 1", "Remove node")
+	s.submit(replace+"&at="+at, pathRemoveNode).is(303)
 	if err := old.Stop(); err != nil {
 		t.Fatal(err)
 	}
@@ -64,13 +64,13 @@ func TestDeadNodeIsReplacedAtSameAddress(t *testing.T) {
 	if err := gone.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	s.shows("/console/cluster/add?replace="+id, name+" is down. A new node at the same address replaces it", "Now 3 2 0", "After removal 3 2 1", "Automatic once the new node is a voter")
-	s.get("/console/cluster/add?at=10.0.0.4:8848&replace="+id).is(200, "Wait until the new node is a voter")
-	s.get("/console/cluster/add").is(200, name+" is down but still counts as a voter")
+	s.shows("/console/cluster/add?replace="+id, name+" is down. A new node at the same address replaces it", "Now 3 2 2 0", "After removal 3 3 2 1", "Automatic once the new node is a voter")
+	s.get("/console/cluster/add?at=10.0.0.4:8848&replace="+id).is(200, "The node does not respond.", "Remove node").hides("Stop the node")
+	s.get("/console/cluster/add").is(200, name+" is down but still counts as a voter", "the quorum rises to 3, and the fault tolerance stays 0")
 	if err := sites[(lead+2)%3].Stop(); err != nil {
 		t.Log(err) // expected without a quorum: no other node can take over
 	}
-	s.shows("/console/cluster/add", "No quorum: 1 of 3 nodes up, 2 required.")
+	s.shows("/console/cluster/add", "No quorum: 1 of 3 nodes up, 2 required.", "No node can join")
 	s.get("/console/cluster/backup").is(200) // marked as possibly out of date
 }
 

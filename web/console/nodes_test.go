@@ -144,15 +144,19 @@ func TestRemovingMemberBelowQuorumRequiresConfirmation(t *testing.T) {
 	lead := c.Leader()
 	gone, left := sites[(lead+1)%3], sites[(lead+2)%3]
 	name, leaving := left.Members().Self().Addr(), left.Members().Self().ID
+	s := sites[lead]
+	s.shows("/console/cluster", "3 of 3 nodes are up.")
+	outdated := s.get("/console/cluster").nodeRemoval(leaving)
 	if err := gone.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	s := sites[lead]
-	s.shows("/console/cluster", "The cluster is degraded. 2 of 3 nodes are up. One more failure stops writes.", gone.Members().Self().Addr()+" Down for", "only 1 of them are up, 2 required")
+	s.shows("/console/cluster", "The cluster is degraded. 2 of 3 nodes are up. One more failure stops writes.", gone.Members().Self().Addr()+" Down for", "only 1 of them up, and needs 2")
 	s.shows("/", "Degraded: 2 of 3 nodes up", "One more failure stops writes.", gone.Members().Self().Addr()+": Unreachable from this node")
-	s.post("/console/cluster/remove", url.Values{"id": {leaving}}).is(400, name)
+	outdated.Set("typed", name)
+	s.follow(s.post(pathRemoveNode, outdated)).is(200, name+" was not removed, because the state of the cluster changed")
+	s.post(pathRemoveNode, s.get("/console/cluster").nodeRemoval(leaving)).is(400, name)
 	s.shows("/console/cluster", "2 of 3 nodes are up.")
-	s.post("/console/cluster/remove", url.Values{"id": {gone.Members().Self().ID}}).is(303)
+	s.post(pathRemoveNode, s.get("/console/cluster").nodeRemoval(gone.Members().Self().ID)).is(303)
 	s.shows("/console/cluster", "2 of 2 nodes are up. Writes stop if one fails.")
 }
 

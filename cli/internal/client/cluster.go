@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
-	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/base/quorum"
 )
 
 // ClusterState is the server's view of its cluster, and the JSON output of nacre cluster members. Leader and Self
@@ -40,19 +40,18 @@ func (s *ClusterState) QuorumText() string {
 			return ""
 		}
 	}
-	switch {
+	switch count := (quorum.Count{Voters: s.Voters, Up: s.Reached}); {
 	case s.Voters == 0:
 		return ""
 	case s.Reached == 0 && s.Leader == "": // only a leader counts them
-		return fmt.Sprintf("No leader: %d of %d voters must reach each other. This node refuses writes.\n", s.Needed, s.Voters)
-	case s.Reached < s.Needed && s.Leader != "": // no reason to recover the cluster
-		return fmt.Sprintf("Of %d voters, %d are up and %d are required. "+
-			"Writes can fail until the causes are fixed that the list of members has under WHY.\n", s.Voters, s.Reached, s.Needed)
-	case s.Reached < s.Needed:
-		return fmt.Sprintf("No quorum: of %d voters, %d are up and %d are required. Writes can fail.\n", s.Voters, s.Reached, s.Needed)
+		return fmt.Sprintf("No leader: %d of %d voters must reach each other. This node refuses writes.\n", count.Needed(), s.Voters)
+	case count.HasQuorum():
+		return count.Summary() + "\n"
+	case s.Leader != "": // no reason to recover the cluster
+		return fmt.Sprintf("Of %s. Writes can fail until the causes are fixed that the list of members has under WHY.\n", count)
+	default:
+		return fmt.Sprintf("No quorum: of %s. Writes can fail.\n", count)
 	}
-	return fmt.Sprintf("Of %d voters, %d are up and %d are required; tolerates %s.\n", s.Voters, s.Reached, s.Needed,
-		output.Plural(s.Reached-s.Needed, "more failure", "more failures"))
 }
 
 // LeaderName returns the node-name or else the address of the leader, or "" if there is none.

@@ -71,9 +71,17 @@ var (
 		ID: "member-not-joined", Check: CheckCluster, Severity: Warning, Quiet: true,
 		EN: Text{
 			"Listed as a member, but not in the cluster: {1}.",
-			"Start it in cluster mode, or remove it from the member list.",
+			"If it was removed from the cluster, delete it from the member list. If it is new, start it with the cluster settings.",
 		},
-		ZH: Text{"在成员列表中，但未加入集群：{1}。", "请以集群模式启动该节点，或将其从成员列表中删除。"},
+		ZH: Text{"在成员列表中，但未加入集群：{1}。", "如果该节点已被移出集群，请将其从成员列表中删除；如果是新节点，请使用集群设置启动它。"},
+	}
+	Removed = Kind{
+		ID: "node-removed", Check: CheckCluster, Severity: Warning, Quiet: true,
+		EN: Text{
+			"Was removed from the cluster, but is still running.",
+			"Stop it, and delete its address from the member lists of the other nodes and from the settings of applications.",
+		},
+		ZH: Text{"已从集群移除，但仍在运行。", "请停止该节点，并从其他节点的成员列表和应用的设置中删除它的地址。"},
 	}
 	Refused = Kind{
 		ID: "member-refused", Check: CheckCluster, Severity: Error,

@@ -19,7 +19,12 @@ type Line struct {
 	Help string
 	// Bare reports whether the flag can be used without a value, which means on.
 	Bare bool
+
+	isMasked bool
 }
+
+// IsMasked reports whether Value hides a secret, so that it can't be used as a setting.
+func (l Line) IsMasked() bool { return l.isMasked }
 
 // Describe returns every setting with its value and source, in a fixed order.
 func (s Settings) Describe() []Line {
@@ -36,6 +41,7 @@ func (s Settings) Describe() []Line {
 		if u, err := url.Parse(l.Value); err == nil && u.Host != "" && u.User != nil {
 			l.Value = u.Redacted()
 		}
+		l.isMasked = l.Value != o.get(&s)
 		lines[i] = l
 	}
 	return lines

@@ -50,11 +50,15 @@ type Report struct {
 	// Up of those that are up (see WhyNotUp), and Needed the quorum.
 	Voters                 []string
 	Responding, Up, Needed int
+
+	removed []string // see IsRemoved
 }
 
 // Run runs all checks.
 func Run(f Facts) *Report {
 	r := &Report{Facts: f}
+	r.findLeader()
+	r.dropRemoved()
 	r.countVoters()
 	for i := range r.Answers {
 		a := &r.Answers[i]
@@ -85,7 +89,9 @@ func (r *Report) add(on clusterquery.Member, list ...finding.Finding) {
 			f.NodeID = on.ID
 			if r.Clustered {
 				f.Node = on.Name
-				f.NodeName = on.NodeName
+			}
+			if r.Clustered && on.NodeName != "" {
+				f.NodeName = on.DisplayName()
 			}
 		}
 		if !slices.ContainsFunc(r.Findings, func(known finding.Finding) bool { return known.Key() == f.Key() }) {

@@ -50,23 +50,27 @@ func (r *Report) unmet() []string {
 
 func (r *Report) usesRaft() bool { return r.Clustered && r.Answers[0].Value.Database == "" }
 
-func (r *Report) countVoters() {
+func (r *Report) findLeader() {
 	for i := range r.Answers {
 		a := &r.Answers[i]
-		r.Voters = append(r.Voters, a.ID)
 		leads := r.Clustered && a.Err == nil && a.Value.Leader
 		if leads && (r.Leader == nil || a.Value.Term > r.Leader.Term) {
 			r.Leader = &a.Value
 		}
 	}
-	r.Needed = 1
+}
+
+func (r *Report) countVoters() {
+	for i := range r.Answers {
+		r.Voters = append(r.Voters, r.Answers[i].ID)
+	}
 	if r.usesRaft() {
 		r.Voters = r.Answers[0].Value.Voters
 		if r.Leader != nil && len(r.Leader.Voters) > 0 {
 			r.Voters = r.Leader.Voters
 		}
-		r.Needed = len(r.Voters)/2 + 1
 	}
+	r.Needed = r.Count().Needed()
 	for _, id := range r.Voters {
 		if r.Responds(id) {
 			r.Responding++
@@ -134,6 +138,9 @@ func (r *Report) checkTolerance() {
 		enough = 3
 	}
 	members := len(r.Answers)
+	if r.IsRemoved(r.Answers[0].ID) {
+		members--
+	}
 	for _, o := range r.Outsiders {
 		if o.ID == "" {
 			members++
@@ -141,7 +148,7 @@ func (r *Report) checkTolerance() {
 	}
 	members = max(members, len(r.Voters))
 	switch {
-	case len(r.Voters) == 0, r.Up > r.Needed: // without voters, the node is still joining
+	case len(r.Voters) == 0, r.Count().Tolerance() > 0: // without voters, the node is still joining
 	case r.Responding < r.Needed:
 		r.add(whole, finding.NoQuorum.New("", r.Up, len(r.Voters)))
 	case !r.acceptsWrites(): // each node has a finding with the reason
@@ -224,9 +231,5 @@ func (r *Report) tolerance() string {
 	case !r.usesRaft():
 		return fmt.Sprintf("all %d members are up", r.Up)
 	}
-	failures := "failures"
-	if r.Tolerance() == 1 {
-		failures = "failure"
-	}
-	return fmt.Sprintf("Of %d voters, %d are up and %d are required; tolerates %d more %s.", len(r.Voters), r.Up, r.Needed, r.Tolerance(), failures)
+	return r.Count().Summary()
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/failpoint"
 	"github.com/nacre-server/nacre/server/base/finding"
+	"github.com/nacre-server/nacre/server/base/quorum"
 )
 
 // WhyNotUp returns why the node with this ID can't store, vote and serve, or "" if it can. This is the only definition
@@ -45,12 +46,25 @@ func (r *Report) Stalls(id string) int {
 	return link.Stalls
 }
 
+// Count returns the number of voters, and how many of them are up.
+func (r *Report) Count() quorum.Count {
+	return quorum.Count{Voters: len(r.Voters), Up: r.Up, SharesDatabase: r.Answers[0].Value.Database != ""}
+}
+
+// CountWithout returns what Count would be after the removal of the node with this ID.
+func (r *Report) CountWithout(id string) quorum.Count {
+	if !slices.Contains(r.Voters, id) {
+		return r.Count()
+	}
+	return r.Count().WithoutVoter(r.IsUp(id))
+}
+
 // Tolerance returns how many more nodes can fail without stopping writes.
 func (r *Report) Tolerance() int {
 	if !r.acceptsWrites() {
 		return 0
 	}
-	return max(r.Up-r.Needed, 0)
+	return r.Count().Tolerance()
 }
 
 // StorageQuorum returns how many voters can store writes without the node with this ID, and how many must. It reports
@@ -69,7 +83,7 @@ func (r *Report) StorageQuorum(without string) (storing, needed int, ok bool) {
 			storing++
 		}
 	}
-	needed = voters/2 + 1
+	needed = quorum.Majority(voters)
 	return storing, needed, !r.usesRaft() || lacking == 0 || storing >= needed
 }
 

@@ -28,10 +28,18 @@ type Member struct {
 	Name string `json:"name"`
 	// NodeName is the node's setting node-name, such as the name of its pod, or "".
 	NodeName string `json:"nodeName,omitempty"`
+	// SharesName is set if a member at another address has the same NodeName.
+	SharesName bool `json:"-"`
 }
 
-// DisplayName returns what operators call the node: its node-name, or else its address.
-func (m Member) DisplayName() string { return cmp.Or(m.NodeName, m.Name) }
+// DisplayName returns what operators call the node: its node-name, or else its address. A name that several nodes have is
+// followed by the address.
+func (m Member) DisplayName() string {
+	if m.SharesName {
+		return m.NodeName + " (" + m.Name + ")"
+	}
+	return cmp.Or(m.NodeName, m.Name)
+}
 
 const (
 	// responseTimeout is the timeout for a node's response.

@@ -29,6 +29,8 @@ type Node struct {
 	ReadOnly bool `json:"readOnly,omitempty"`
 	// RefusesReads means that it serves no configurations. It overrides ReadOnly.
 	RefusesReads bool `json:"refusesReads,omitempty"`
+	// Removed means that the node knows that it was removed from the cluster.
+	Removed bool `json:"removed,omitempty"`
 	// Stalls is how often an unstable node stalled in the last minute. It is 0 for a stable node.
 	Stalls int `json:"stalls,omitempty"`
 	// Leader is set if the node is the leader. LeaderID is the ID of the leader that the node knows, or "".

@@ -39,6 +39,10 @@ type RecorderConfig struct {
 	Strong func(context.Context) error
 	// Nodes returns the members of the cluster. StartedMs is 0 for those that don't respond.
 	Nodes func(context.Context) []timeline.Node
+	// UnstoredDown returns the members that are down during an outage, although the timeline has them as running. It may be nil.
+	UnstoredDown func() []timeline.Node
+	// HasLeft reports whether a node is known to be no member. It may be nil.
+	HasLeft func(id string) bool
 	// Usage returns the clients of all nodes. `partial` means that a node didn't respond although it isn't down.
 	Usage func(context.Context) (all []delivery.Usage, partial bool)
 	// Item returns a configuration, or nil.
@@ -90,6 +94,8 @@ type Recorder struct {
 	// sinceMs is the time from which this node has observed without interruption, 0 before the first sample.
 	sinceMs int64
 	missed  int // consecutive samples
+	// joinedLeader means that sinceMs is the first sample of this process, and that another node was the leader then.
+	joinedLeader bool
 
 	ranFrom  time.Time // start of the running time that isn't stored yet, zero on a follower
 	leaderMs int64     // when this node became the leader
@@ -99,6 +105,8 @@ type Recorder struct {
 	// silentMs has the time at which each node stopped responding to this leader. A node is removed when it responds again or is declared
 	// down.
 	silentMs map[string]int64
+	// witnessed has the failures of nodes that this node must store, by node ID.
+	witnessed map[string]witnessed
 	// staleCopies means that a node may have just stopped, so that the registry may still list that node's clients as alive. The leader
 	// updates it with each batch.
 	staleCopies bool
@@ -119,6 +127,7 @@ func NewRecorder(c RecorderConfig) *Recorder {
 	return &Recorder{
 		cfg: c, services: make(map[naming.Key]*tracker), healthy: make(map[string]int),
 		unwell: make(map[naming.Key]unwell), crashes: make(map[naming.Key][]Crash), silentMs: make(map[string]int64),
+		witnessed: make(map[string]witnessed),
 	}
 }
 
@@ -148,12 +157,13 @@ func (r *Recorder) Run(ctx context.Context) error {
 func (r *Recorder) Sample() {
 	if !r.cfg.Ready() {
 		r.missed++
+		r.noteNodesDown()
 		r.cfg.Report(nil)
 		return
 	}
 	now, first := clock.Millis(r.cfg.Clock), r.sinceMs == 0
 	if first || r.missed > samplesPerBatch {
-		r.sinceMs = now
+		r.sinceMs, r.joinedLeader = now, first && !r.cfg.Leads()
 	}
 	r.missed = 0
 	if !r.cfg.Leads() {
@@ -293,9 +303,20 @@ func (r *Recorder) dropStored(nowMs int64) {
 	}
 }
 
-// Store stores a batch if this node is the leader and there is anything new.
+// Store stores a batch if this node is the leader and there is anything new. Every node stores the failures of nodes that
+// it has seen during an outage.
 func (r *Recorder) Store(ctx context.Context) error {
-	if r.ranFrom.IsZero() || r.missed > 0 {
+	if r.missed > 0 {
+		return nil
+	}
+	if err := r.storeBatch(ctx); err != nil {
+		return err
+	}
+	return r.storeNodesDown(ctx)
+}
+
+func (r *Recorder) storeBatch(ctx context.Context) error {
+	if r.ranFrom.IsZero() {
 		return nil
 	}
 	if err := r.cfg.Strong(ctx); err != nil {
@@ -309,7 +330,7 @@ func (r *Recorder) Store(ctx context.Context) error {
 	b := &batch{Batch: timeline.Batch{Head: stored, Minutes: make(map[int64]*timeline.Minute)}, nowMs: now}
 	b.cleared = make(map[*archivedIncident]timeline.Incident)
 	b.Head.AtMs, b.Head.RanMs = now, stored.RanMs+ran.Sub(r.ranFrom).Milliseconds()
-	if !stored.Idle && r.sinceMs > stored.AtMs {
+	if r.followsGap(stored) {
 		b.events = append(b.events, timeline.Event{Kind: timeline.Gap, SinceMs: stored.AtMs, AtMs: r.sinceMs})
 	}
 	r.addNodes(ctx, b)
@@ -371,7 +392,7 @@ func (r *Recorder) addNodes(ctx context.Context, b *batch) {
 		}
 		switch {
 		case n.DownMs != 0 && was.DownMs == 0:
-			add(timeline.NodeDown, n, max(n.DownMs, b.nowMs-health.FailureWindow.Milliseconds()))
+			add(timeline.NodeDown, n, r.downTime(b.nowMs, n))
 		case n.StartedMs != was.StartedMs && was.StartedMs == 0 && len(before) > 0 && len(nodes) > 1:
 			add(timeline.NodeJoined, n, n.StartedMs)
 		case n.StartedMs != was.StartedMs:
@@ -394,9 +415,11 @@ func (r *Recorder) addNodes(ctx context.Context, b *batch) {
 		}
 	}
 	for _, was := range before {
+		mayBeUnmet := b.nowMs-r.sinceMs < health.ReconnectTime.Milliseconds() // this node may not know all members yet
 		switch {
 		case slices.ContainsFunc(nodes, func(n timeline.Node) bool { return n.ID == was.ID }):
-		case b.nowMs-r.sinceMs < health.ReconnectTime.Milliseconds(): // this node may not know all members yet
+		case was.ID == "": // a standalone server has become a node of this cluster
+		case mayBeUnmet && (r.cfg.HasLeft == nil || !r.cfg.HasLeft(was.ID)):
 			was.Leader = false
 			nodes = append(nodes, was)
 		default:

@@ -13,6 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/failpoint"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/quorum"
 	peercall "github.com/nacre-server/nacre/server/cluster/peer"
 )
 
@@ -122,7 +123,7 @@ func (n *Node) noLeader() string {
 			voters++
 		}
 	}
-	return fmt.Sprintf("no quorum: %d of %d voters must be able to reach each other", voters/2+1, voters)
+	return fmt.Sprintf("no quorum: %d of %d voters must be able to reach each other", quorum.Majority(voters), voters)
 }
 
 // tryCommit sends a group to the leader once. The group takes effect only if it is logged in the given term.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/quorum"
 	peercall "github.com/nacre-server/nacre/server/cluster/peer"
 )
 
@@ -280,18 +281,18 @@ func (m *memberManager) removeOther(ctx context.Context, r *raft.Raft, c memberC
 
 // removable returns an error if the cluster would lose its quorum by removing the node with the given ID.
 func (m *memberManager) removable(members []raft.Server, id string) error {
-	left, reached := 0, 0
+	var left quorum.Count
 	for _, s := range members {
 		if s.Suffrage != raft.Voter || string(s.ID) == id {
 			continue
 		}
-		left++
+		left.Voters++
 		if p, ok := m.peers.get(string(s.ID)); string(s.ID) == m.node.id || ok && elapsed(p.lastAnswer) < reachableWindow {
-			reached++
+			left.Up++
 		}
 	}
-	if need := left/2 + 1; reached < need {
-		return fault.New(fault.Conflict, "without node %s there are %d voters, of which %d are required and %d are up: the cluster would lose its quorum", id, left, need, reached)
+	if !left.HasQuorum() {
+		return fault.New(fault.Conflict, "without node %s, the cluster would lose its quorum: of %s", id, left)
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/quorum"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
@@ -51,7 +52,8 @@ func (v *view) addNode() error {
 	if err != nil {
 		return err
 	}
-	j := &addition{State: state, members: v.Members(), oldID: v.Ctx.Query("replace")}
+	j := &addition{State: state, oldID: v.Ctx.Query("replace")}
+	j.members = slices.DeleteFunc(v.Members(), func(m cluster.Member) bool { return state.IsRemoved(m.ID) })
 	if i := slices.IndexFunc(j.Answers, func(a clusterquery.Answer[clusterquery.Node]) bool { return a.ID == j.oldID }); i >= 0 {
 		j.old = &j.Answers[i]
 		j.gone = j.old.Err != nil
@@ -60,14 +62,17 @@ func (v *view) addNode() error {
 	database := j.Here.Database
 	switch {
 	case j.old != nil:
-		m = v.addPage(w.Replace+" "+j.old.Name, i18n.Fill(w.ReplaceLead, j.old.Name))
+		name := j.old.DisplayName()
+		m = v.addPage(w.Replace+" "+name, i18n.Fill(w.ReplaceLead, name))
 		switch {
 		case j.gone && database != "":
-			m.Lead = i18n.Fill(w.ReplaceLost, j.old.Name)
+			m.Lead = i18n.Fill(w.ReplaceLost, name)
+		case j.inheritedName() != "":
+			m.Lead = i18n.Fill(w.ReplaceNamed, name)
 		case j.gone:
-			m.Lead = i18n.Fill(w.ReplaceGone, j.old.Name)
+			m.Lead = i18n.Fill(w.ReplaceGone, name)
 		case database != "":
-			m.Lead = i18n.Fill(w.ReplaceShared, j.old.Name)
+			m.Lead = i18n.Fill(w.ReplaceShared, name)
 		}
 	case database != "":
 		m.Lead = i18n.Fill(w.AddShared, database)
@@ -83,7 +88,11 @@ func (v *view) addNode() error {
 	if isLoopback(j.at.Host) {
 		m.Alerts = append(m.Alerts, w.Loopback)
 	}
-	m.Requirements, m.Snippets = v.requirements(database), v.startSnippets(v.settingsFor(j.at, v.dataDir(j), j.memberList()))
+	list := v.settingsFor(j.at, v.dataDir(j), j.memberList())
+	if name := j.inheritedName(); name != "" {
+		list = append(list, setting{"node-name", name})
+	}
+	m.Requirements, m.Snippets = v.requirements(database), v.startSnippets(list)
 	m.Ports = []views.Ports{v.openPorts(w.NewNode, v.defaultPorts(j.at))}
 	for _, x := range j.members {
 		if x.ID != "" && x.Addr() != j.at.Addr() {
@@ -93,6 +102,23 @@ func (v *view) addNode() error {
 	m.Progress = v.progress(j)
 	m.ProgressURL = v.hereWith("at", field.Value) // keep the address, because the suggestion changes once the node has joined
 	return v.Render(views.AddPage(m))
+}
+
+// inheritedName returns the node-name that the new node must take over, or "". The leader replaces a lost node that has a name only
+// by a node with that name, whatever their addresses.
+func (j *addition) inheritedName() string {
+	if !j.gone {
+		return ""
+	}
+	return j.old.NodeName
+}
+
+// hasJoined reports whether a voter other than the replaced one responds at the address of the new node.
+func (j *addition) hasJoined() bool {
+	return slices.ContainsFunc(j.Answers, func(a clusterquery.Answer[clusterquery.Node]) bool {
+		isNew := a.Name == j.at.Addr() && a.ID != j.oldID
+		return isNew && a.Err == nil && slices.Contains(j.Voters, a.ID)
+	})
 }
 
 // hereWith returns the URL of this page with one query parameter changed.
@@ -176,46 +202,6 @@ func siblingDir(dir string, port int) string {
 	return strings.TrimRight(dir, string(filepath.Separator)) + "-" + strconv.Itoa(port)
 }
 
-// addQuorum shows how the new node changes the quorum, and warns if members are down.
-func (v *view) addQuorum(m *views.AddNode, j *addition) {
-	w, n := views.AddTextsIn(v.Words), len(j.Voters)
-	if j.Here.Database != "" {
-		m.Changes = w.ChangesShared
-		return
-	}
-	if j.Responding < j.Needed {
-		m.Alerts = append(m.Alerts, i18n.Fill(w.NoMajority, v.Count(j.Up), v.Count(n), v.Count(j.Needed)))
-	}
-	now, then := v.quorumRow(w.Now, n, j.Up), v.quorumRow(w.OneMore, n+1, j.Up+1)
-	if j.old != nil {
-		then.Stage = w.Both
-		after := v.quorumRow(w.After, n, j.Up)
-		if j.gone {
-			after = v.quorumRow(w.After, n, j.Up+1)
-		}
-		m.Changes = i18n.Fill(w.ChangesReplace, then.Members, then.Needed, then.Tolerated)
-		m.QuorumRows = []views.QuorumRow{now, then, after}
-		return
-	}
-	text := w.ChangesSame
-	if then.Tolerated != now.Tolerated {
-		text = w.ChangesMore
-	}
-	m.Changes = i18n.Fill(text, then.Members, then.Needed, then.Tolerated)
-	m.QuorumRows = []views.QuorumRow{now, then, v.quorumRow(w.TwoMore, n+2, j.Up+2)}
-	for i := range j.Answers {
-		if a := &j.Answers[i]; a.Err != nil && slices.Contains(j.Voters, a.ID) {
-			m.Alerts = append(m.Alerts, i18n.Fill(w.Missing, a.Name))
-		}
-	}
-}
-
-// quorumRow describes the fault tolerance of a cluster, given its size and the number of members that are up.
-func (v *view) quorumRow(when string, members, there int) views.QuorumRow {
-	needed := page.Majority(members)
-	return views.QuorumRow{Stage: when, Members: v.Count(members), Needed: v.Count(needed), Tolerated: v.Count(max(there-needed, 0))}
-}
-
 // requirements lists what the new machine needs before the node can start.
 func (v *view) requirements(database string) []components.Fact {
 	w, s := views.AddTextsIn(v.Words), &v.Settings
@@ -230,17 +216,8 @@ func (v *view) requirements(database string) []components.Fact {
 		facts = append(facts, components.Fact{Name: w.Database, Value: i18n.Fill(w.DatabaseText, database, settings.Env(v.Settings.Database().Setting))})
 	}
 	facts = append(facts, v.certificate()...)
-	var lists []string
-	for _, l := range s.Describe() {
-		switch {
-		case l.Value == "":
-		case l.Name == "members":
-			lists = append(lists, l.Name)
-		case l.Name == "cluster-conf" || l.Name == "address-server":
-			lists = append(lists, l.Value)
-		}
-	}
-	return append(facts, components.Fact{Name: w.List, Value: i18n.Fill(w.ListText, strings.Join(lists, ", "))})
+	facts = append(facts, v.otherSettings()...)
+	return append(facts, components.Fact{Name: w.List, Value: i18n.Fill(w.ListText, v.memberLists())})
 }
 
 // certificate lists the TLS files that the new machine needs, if TLS is enabled.
@@ -265,7 +242,7 @@ func (v *view) openPorts(name string, m cluster.Member) views.Ports {
 // progress shows the state of all nodes, including the joining one.
 func (v *view) progress(j *addition) *views.Progress {
 	w := views.AddTextsIn(v.Words)
-	l, arrived, coming := &views.Progress{}, false, 0
+	l, coming := &views.Progress{}, 0
 	name := ""
 	if j.at.Host != unknownHost {
 		name = j.at.Addr()
@@ -273,16 +250,16 @@ func (v *view) progress(j *addition) *views.Progress {
 	}
 	for i := range j.Answers {
 		a := &j.Answers[i]
-		x := views.JoiningNode{Name: a.Name}
+		x := views.JoiningNode{Name: a.DisplayName()}
 		in := false
 		x.State, x.Reason, in = v.nodeProgress(j.State, a)
-		if !in && a.Err == nil {
+		if !in && a.Err == nil && !j.IsRemoved(a.ID) {
 			coming++
 		}
 		if l.Nodes = append(l.Nodes, x); a.Name != name || a.ID == j.oldID || a.Err != nil {
 			continue
 		}
-		if arrived = in; !in {
+		if !in {
 			l.State = components.State{Kind: "wait", Text: i18n.Fill(w.Joins, name)}
 			continue
 		}
@@ -302,7 +279,7 @@ func (v *view) progress(j *addition) *views.Progress {
 			l.State = components.State{Kind: "wait", Text: i18n.Fill(w.Joining, v.Count(coming))}
 		}
 	}
-	v.addRemoval(l, j, arrived)
+	v.addRemoval(l, j)
 	return l
 }
 
@@ -314,6 +291,8 @@ func (v *view) nodeProgress(s *clusterview.State, a *clusterquery.Answer[cluster
 	switch {
 	case s.IsRefused(a.ID):
 		return components.State{Kind: "bad", Text: w.Refused}, "", false
+	case s.IsRemoved(a.ID):
+		return components.State{Kind: "off", Text: views.RemoveTextsIn(v.Words).State}, "", false
 	case a.Err != nil:
 		return components.State{Kind: "bad", Text: w.Offline}, "", false
 	case voter:
@@ -329,9 +308,9 @@ func (v *view) nodeProgress(s *clusterview.State, a *clusterquery.Answer[cluster
 	return components.State{Kind: "wait", Text: w.Starting}, n.NotReady, false
 }
 
-// addRemoval offers to remove the replaced node once the new one has joined. Until then, it explains why the
-// old node can't be removed yet.
-func (v *view) addRemoval(l *views.Progress, j *addition, arrived bool) {
+// addRemoval offers to remove the replaced node once the new one has joined, or at once if it is down, which never lowers the
+// fault tolerance. Otherwise, it explains why the old node can't be removed yet.
+func (v *view) addRemoval(l *views.Progress, j *addition) {
 	w := views.AddTextsIn(v.Words)
 	switch {
 	case j.oldID == "":
@@ -339,9 +318,11 @@ func (v *view) addRemoval(l *views.Progress, j *addition, arrived bool) {
 		l.Removal = w.OldDone
 	case j.Here.Database != "":
 		l.Removal = w.OldShared
-	case j.gone && j.at.Addr() == j.old.Name:
+	case j.inheritedName() != "" && !j.hasJoined(), j.gone && j.old.NodeName == "" && j.at.Addr() == j.old.Name:
 		l.Removal = w.OldItself
-	case !arrived || j.Leader == nil:
+	case j.Leader == nil:
+		l.Removal = w.OldNoLeader
+	case !j.gone && !j.hasJoined():
 		l.Removal = w.OldWait
 	default:
 		sure := v.removal(j.State, j.old)
@@ -354,10 +335,10 @@ func (v *view) beginCluster() error {
 	w := views.AddTextsIn(v.Words)
 	m := v.addPage(w.SingleTitle, w.SingleLead)
 	database := v.Ops.Nodes.Readiness().Database
-	if m.Changes = i18n.Fill(w.ChangesSame, v.Count(2), v.Count(2), v.Count(0)); database != "" {
+	if database != "" {
 		m.Lead, m.Changes = w.SingleShared, w.ChangesShared
 	} else {
-		m.QuorumRows = []views.QuorumRow{v.quorumRow(w.Now, 1, 1), v.quorumRow(w.OneMore, 2, 2), v.quorumRow(w.TwoMore, 3, 3)}
+		m.Changes, m.QuorumRows = growth{now: quorum.Count{Voters: 1, Up: 1}}.describe(&v.Format)
 	}
 	host, _, _ := net.SplitHostPort(v.Settings.HTTPAddr)
 	if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
@@ -391,7 +372,7 @@ func (v *view) beginCluster() error {
 	} else if v.Settings.ClusterKey == "" {
 		m.Requirements = append(m.Requirements, components.Fact{Name: w.Tokens, Value: i18n.Fill(w.TokensText, filepath.Join(v.Settings.DataDir, "token.key"))})
 	}
-	m.Requirements = append(m.Requirements, v.certificate()...)
+	m.Requirements = slices.Concat(m.Requirements, v.certificate(), v.otherSettings())
 	ports := v.defaultPorts(this)
 	if v.Settings.GRPCAddr != "" {
 		ports.GRPCPort = v.GRPCPort

@@ -109,6 +109,8 @@ func isInHeadline(s *clusterview.State, f finding.Finding) bool {
 		return s.Responding < s.Needed
 	case finding.NotReady.ID:
 		return f.NodeID == s.Here.ID || s.Here.DatabaseDown != ""
+	case finding.Removed.ID:
+		return f.NodeID == s.Here.ID
 	case finding.FolderUnusable.ID:
 		return isWhyNotReady(s, f) && !s.IsLeaderless()
 	}
@@ -168,7 +170,7 @@ func (v *view) checksum(s *clusterview.State, a *clusterquery.Answer[clusterquer
 }
 
 func (v *view) memberActions(s *clusterview.State, a *clusterquery.Answer[clusterquery.Node]) (list []components.Confirm) {
-	if !hasRaft(&v.Deps) || !v.IsAdmin() {
+	if !hasRaft(&v.Deps) || !v.IsAdmin() || s.IsRemoved(s.Here.ID) {
 		return nil
 	}
 	w := cluster.TextsIn(v.Words)
@@ -183,22 +185,6 @@ func (v *view) memberActions(s *clusterview.State, a *clusterquery.Answer[cluste
 		list = append(list, v.removal(s, a))
 	}
 	return list
-}
-
-// removal returns the confirmation dialog for removing a member, which shows the remaining fault tolerance.
-func (v *view) removal(s *clusterview.State, a *clusterquery.Answer[clusterquery.Node]) components.Confirm {
-	w := cluster.TextsIn(v.Words)
-	left, there, needed := s.Without(a.ID)
-	r := components.Confirm{
-		ID: "remove-" + a.ID, Action: pathRemoveMember, Button: w.Remove, Title: i18n.Fill(w.RemoveTitle, a.DisplayName()),
-		Text: i18n.Fill(w.RemoveText, v.Count(left), v.Count(needed), v.Count(left-needed)), Unaffected: w.RemoveStays,
-		Hidden: [][2]string{{"id", a.ID}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
-	}
-	if there < needed {
-		r.Text += " " + i18n.Fill(w.RemoveBelow, v.Count(there), v.Count(needed))
-		r.RequiredText = a.DisplayName()
-	}
-	return r
 }
 
 // millis formats µs as ms, with one decimal below 10 ms.
@@ -218,7 +204,7 @@ func (v *view) member() (id, name string, s *clusterview.State, err error) {
 	id = v.Ctx.FormValue("id")
 	i := slices.IndexFunc(s.Answers, func(a clusterquery.Answer[clusterquery.Node]) bool { return a.ID == id })
 	if i < 0 {
-		return "", "", nil, fault.New(fault.NotFound, "%s", cluster.TextsIn(v.Words).RemoveUnknown)
+		return "", "", nil, fault.New(fault.NotFound, "%s", cluster.RemoveTextsIn(v.Words).Unknown)
 	}
 	return id, s.Answers[i].DisplayName(), s, nil
 }
@@ -239,29 +225,4 @@ func (v *view) transferLeader() error {
 	}
 	v.Log.Info("leadership transferred", "to", name, "id", id, "user", v.User.Name)
 	return v.Done(page.PathCluster, i18n.Fill(cluster.TextsIn(v.Words).Transferred, name), "")
-}
-
-// removeMember removes a member. If the cluster would lose its quorum, the user must confirm by typing the
-// member's name.
-func (v *view) removeMember() error {
-	id, name, s, err := v.member()
-	if err != nil {
-		return err
-	}
-	_, there, needed := s.Without(id)
-	below := there < needed
-	if below && strings.TrimSpace(v.Ctx.FormValue("typed")) != name {
-		return fault.New(fault.Invalid, "%s", i18n.Fill(v.Words.Parts.TypeToConfirm, name))
-	}
-	op, err := v.Ops.Nodes.Operate(v.Caller())
-	if err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), operationTimeout)
-	defer cancel()
-	if err := op.Remove(ctx, id, below); err != nil {
-		return err
-	}
-	v.Log.Info("member removed from the console", "member", name, "id", id, "belowQuorum", below, "user", v.User.Name)
-	return v.Done(page.PathCluster, i18n.Fill(cluster.TextsIn(v.Words).Removed, name), "")
 }

@@ -5,6 +5,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/nacre-server/nacre/server/base/quorum"
 	"github.com/nacre-server/nacre/views/cluster"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
@@ -23,10 +24,12 @@ func headline(f *page.Format, c page.Condition) cluster.Headline {
 		up = i18n.Fill(w.OneNodeUp, f.Count(c.Members))
 	}
 	switch {
+	case c.Removed:
+		return say(cluster.RemoveTextsIn(f.Words).IsRemoved, health.Text)
 	case c.RefusesReads:
 		return say(w.IsNotReady, asSentence(c.NotReady))
-	case c.Leaderless && c.Up < c.Quorum:
-		return say(w.HasNoQuorum, up, i18n.Fill(w.WritesNeed, f.Count(c.Quorum)), health.Text)
+	case c.Leaderless && !c.Count().HasQuorum():
+		return say(w.HasNoQuorum, up, i18n.Fill(w.WritesNeed, f.Count(c.Count().Needed())), health.Text)
 	case c.Leaderless:
 		return say(w.HasNoLeader, up, health.Text)
 	case c.NotReady != "" && c.ReadOnly && c.DatabaseLost && c.Members > 1:
@@ -40,25 +43,25 @@ func headline(f *page.Format, c page.Condition) cluster.Headline {
 	case c.Members == 1:
 		return say(w.ServerIsHealthy, w.OnlyNode)
 	case c.Up < c.Members:
-		return say(w.IsDegraded, up, tolerance(f, c))
+		return say(w.IsDegraded, up, tolerance(f, c.Count()))
 	case len(c.Problems) > 0:
-		return say(w.NeedsAttention, up, tolerance(f, c))
+		return say(w.NeedsAttention, up, tolerance(f, c.Count()))
 	}
-	return say(w.IsHealthy, up, tolerance(f, c))
+	return say(w.IsHealthy, up, tolerance(f, c.Count()))
 }
 
 // tolerance returns the sentence that says how many more nodes can fail before writes stop. It returns "" if fewer nodes
 // than the quorum are up, because the page's list of cluster problems then says whether writes still work.
-func tolerance(f *page.Format, c page.Condition) string {
+func tolerance(f *page.Format, c quorum.Count) string {
 	w := cluster.TextsIn(f.Words)
-	switch spare := c.Up - c.Quorum; {
-	case spare < 0:
+	switch spare := c.Tolerance(); {
+	case !c.HasQuorum():
 		return ""
-	case spare == 0 && c.Up < c.Members:
+	case spare == 0 && c.Up < c.Voters:
 		return w.AtRisk
 	case spare == 0:
 		return w.ToleratesNone
-	case c.Database != "":
+	case c.SharesDatabase:
 		return w.ToleratesAll
 	case spare == 1:
 		return w.ToleratesOne

@@ -10,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/cluster"
 	clusterviews "github.com/nacre-server/nacre/views/cluster"
+	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/config"
 	"github.com/nacre-server/nacre/views/i18n"
 )
@@ -19,19 +20,31 @@ const defaultKeyFile = "cluster.key"
 
 type setting struct{ name, value string }
 
-// nodeSettings are the settings that aren't copied to the new node, because they differ between nodes or
-// because settingsFor sets them.
-var nodeSettings = []string{
-	"mode", "data-dir", "http-addr", "grpc-addr", "dns-addr", "advertise-addr", "peer-addr", "raft-addr",
-	"gossip-addr", "cluster-conf", "members", "address-server",
-	"cluster-size", "cluster-key-file", "storage", "mysql-dsn", "postgres-url", "console-addr", "insecure", "config",
+// derivedSettings aren't copied to the new node, because settingsFor sets or replaces them, or because they only apply to this
+// node's first start.
+var derivedSettings = []string{
+	"mode", "data-dir", "http-addr", "advertise-addr", "cluster-conf", "members", "address-server", "cluster-size", "cluster-key-file",
+	"storage", "mysql-dsn", "postgres-url", "insecure", "config",
 }
 
-// keptSettings are the nodeSettings that this server keeps when it restarts as a cluster member.
-var keptSettings = []string{"grpc-addr", "dns-addr", "console-addr"}
+// nodeSettings aren't copied to the new node, because each node needs its own value.
+var nodeSettings = []string{"node-name", "grpc-addr", "dns-addr", "console-addr", "peer-addr", "raft-addr", "gossip-addr"}
 
-// settingsFor returns the settings for a node at the given address. It copies this server's settings, except for
-// nodeSettings. `own` lists the nodeSettings to copy anyway, for the command that restarts this server.
+// keptSettings are the nodeSettings that this server keeps when it restarts as a cluster member.
+var keptSettings = []string{"node-name", "grpc-addr", "dns-addr", "console-addr"}
+
+// isCopied reports whether all nodes have the same value of a setting, so that a new node gets this node's.
+func isCopied(name string) bool {
+	return !slices.Contains(derivedSettings, name) && !slices.Contains(nodeSettings, name)
+}
+
+// changedSettings returns the settings of this server that don't have their default value.
+func (v *view) changedSettings() []settings.Line {
+	return slices.DeleteFunc(v.Settings.Describe(), func(l settings.Line) bool { return l.From == settings.FromDefault || l.Value == l.Default })
+}
+
+// settingsFor returns the settings for a node at the given address. It copies the settings that all nodes share, except for
+// secrets. `own` lists the nodeSettings to copy anyway, for the command that restarts this server.
 func (v *view) settingsFor(at cluster.Entry, dir string, list []string, own ...string) []setting {
 	s := &v.Settings
 	all := []setting{{"mode", settings.ModeCluster}, {"http-addr", at.Addr()}}
@@ -54,11 +67,11 @@ func (v *view) settingsFor(at cluster.Entry, dir string, list []string, own ...s
 	if s.Insecure {
 		all = append(all, setting{"insecure", "on"})
 	}
-	for _, l := range s.Describe() {
+	for _, l := range v.changedSettings() {
 		if l.Name == "auth" && s.OpenToLocalhost() && !isLoopback(at.Host) {
 			continue // such a node would not start with auth off
 		}
-		if l.From != settings.FromDefault && l.Value != l.Default && (!slices.Contains(nodeSettings, l.Name) || slices.Contains(own, l.Name)) {
+		if isCopied(l.Name) && !l.IsMasked() || slices.Contains(own, l.Name) {
 			all = append(all, setting{l.Name, l.Value})
 		}
 	}
@@ -79,7 +92,37 @@ func (v *view) secretVariables() (names []string) {
 	if dsn, file := v.Settings.DSN(); dsn != "" && file == "" {
 		names = append(names, settings.Env(v.Settings.Database().Setting))
 	}
+	if v.Settings.MasterKey != "" {
+		names = append(names, settings.Env("master-key"))
+	}
+	for _, l := range v.changedSettings() {
+		if l.IsMasked() && isCopied(l.Name) {
+			names = append(names, l.Env)
+		}
+	}
 	return names
+}
+
+// otherSettings lists the settings that the commands can't provide: files that the new machine needs, and values that differ
+// between nodes.
+func (v *view) otherSettings() (facts []components.Fact) {
+	w := clusterviews.AddTextsIn(v.Words)
+	var files, own []string
+	for _, l := range v.changedSettings() {
+		switch isCertificate := strings.HasPrefix(l.Name, "tls-"); {
+		case slices.Contains(nodeSettings, l.Name):
+			own = append(own, l.Name)
+		case l.Values == "FILE" && isCopied(l.Name) && !isCertificate:
+			files = append(files, l.Value)
+		}
+	}
+	if len(files) > 0 {
+		facts = append(facts, components.Fact{Name: w.Files, Value: i18n.Fill(w.FilesText, strings.Join(files, ", "))})
+	}
+	if len(own) > 0 {
+		facts = append(facts, components.Fact{Name: w.Own, Value: i18n.Fill(w.OwnText, strings.Join(own, ", "))})
+	}
+	return facts
 }
 
 // withSecretsNote prefixes `text` with one comment for each secret that the user must set.

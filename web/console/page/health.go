@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/quorum"
 	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/views/cluster"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -22,8 +23,10 @@ type Condition struct {
 	// RefusesReads means that it serves no configurations. It overrides ReadOnly and Leaderless.
 	RefusesReads bool
 	// Members is the number of voting members, 1 for a standalone server. Up is the number of those that can
-	// store, vote and serve. Quorum is the number of members that writes need.
-	Members, Up, Quorum int
+	// store, vote and serve.
+	Members, Up int
+	// Removed means that this node was removed from its cluster.
+	Removed bool
 	// Leaderless reports whether the cluster has no leader.
 	Leaderless bool
 	// Database is the name of the MySQL database, "" with embedded storage.
@@ -34,6 +37,11 @@ type Condition struct {
 	Problems []string
 }
 
+// Count returns the figures from which the quorum and the fault tolerance follow.
+func (c Condition) Count() quorum.Count {
+	return quorum.Count{Voters: c.Members, Up: c.Up, SharesDatabase: c.Database != ""}
+}
+
 // Health returns whether the server is healthy, degraded or down. All pages use it, so that they show the
 // same state.
 func (f *Format) Health(c Condition) cluster.Health {
@@ -41,20 +49,24 @@ func (f *Format) Health(c Condition) cluster.Health {
 	h := cluster.Health{Kind: cluster.Degraded, State: w.Degraded, Separator: w.Separator}
 	members := i18n.Fill(w.MembersUp, f.Count(c.Up), f.Count(c.Members))
 	switch {
+	case c.Removed:
+		removed := cluster.RemoveTextsIn(f.Words)
+		h.Kind, h.State, h.Text = cluster.Down, removed.State, removed.UseAnother+" "+removed.StopThis
+		return h
 	case c.RefusesReads:
 		h.Kind, h.State = cluster.Down, w.Down
 		h.Cause, h.Text = splitReason(c.NotReady)
 		return h
-	case c.Leaderless && c.Up < c.Quorum:
+	case c.Leaderless && !c.Count().HasQuorum():
 		h.Kind, h.State = cluster.Down, w.Down
-		h.Cause, h.Text = i18n.Fill(w.NoQuorum, members, f.Count(c.Quorum)), w.NoQuorumText
+		h.Cause, h.Text = i18n.Fill(w.NoQuorum, members, f.Count(c.Count().Needed())), w.NoQuorumText
 	case c.Leaderless:
 		h.Cause, h.Text = cmp.Or(c.NotReady, w.NoLeader), w.NoLeaderText
 	case c.NotReady != "":
 		h.Kind, h.State = cluster.Down, w.Down
 		h.Cause, h.Text = splitReason(c.NotReady)
 	case c.Up < c.Members:
-		if h.Cause = members; c.Up <= c.Quorum {
+		if h.Cause = members; c.Count().Tolerance() == 0 {
 			h.Text = w.AtRisk
 		}
 	case len(c.Problems) == 0:
@@ -84,12 +96,9 @@ func splitReason(reason string) (headline, details string) {
 	return reason[:end], string(unicode.ToUpper(first)) + strings.TrimSuffix(details[size:], ".") + "."
 }
 
-// Majority returns the quorum of a cluster with this many voters.
-func Majority(voters int) int { return voters/2 + 1 }
-
 // condition returns the server's condition from this node's local state, without querying other nodes.
 func (d *Deps) condition() Condition {
-	c := Condition{Members: 1, Up: 1, Quorum: 1}
+	c := Condition{Members: 1, Up: 1}
 	if err := d.Ready(); err != nil {
 		c.NotReady = fault.TextOf(err)
 		c.ReadOnly = d.ReadOnly()
@@ -107,7 +116,7 @@ func (d *Deps) condition() Condition {
 			c.Up++
 		}
 	}
-	c.Members, c.Quorum, c.Leaderless = len(n.Voters), Majority(len(n.Voters)), n.LeaderID == ""
+	c.Members, c.Leaderless, c.Removed = len(n.Voters), n.LeaderID == "", n.Removed && c.NotReady != ""
 	return c
 }
 

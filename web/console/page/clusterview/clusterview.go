@@ -69,7 +69,8 @@ func Health(r *page.Request, s *State) cluster.Health { return r.Health(Conditio
 
 // ConditionOf collects the facts from which the console derives the cluster's health, such as the number of nodes that are up.
 func ConditionOf(r *page.Request, s *State) page.Condition {
-	c := page.Condition{NotReady: s.Here.NotReady, Members: len(s.Voters), Up: s.Up, Quorum: s.Needed, Database: s.Here.Database}
+	c := page.Condition{NotReady: s.Here.NotReady, Members: len(s.Voters), Up: s.Up, Database: s.Here.Database}
+	c.Removed = s.IsRemoved(s.Here.ID)
 	c.ReadOnly = s.Here.ReadOnly
 	c.RefusesReads = s.Here.RefusesReads
 	c.Leaderless = s.IsLeaderless()
@@ -90,17 +91,4 @@ func Describe(r *page.Request, f finding.Finding) finding.Text {
 		text.Problem = i18n.Fill(cluster.TextsIn(r.Words).ProblemOf, f.DisplayName(), text.Problem)
 	}
 	return text
-}
-
-// Without returns the cluster state after removing a member: the number of voters, how many of them are up,
-// and the quorum.
-func (s *State) Without(id string) (left, there, needed int) {
-	left, there = len(s.Voters), s.Up
-	if slices.Contains(s.Voters, id) {
-		left--
-		if s.IsUp(id) {
-			there--
-		}
-	}
-	return left, there, page.Majority(left)
 }

@@ -31,6 +31,10 @@ func member(r *page.Request, s *State, a *answer) cluster.Member {
 	w, n := cluster.TextsIn(r.Words), &a.Value
 	history, number := s.History(a.ID)
 	m := cluster.Member{ID: a.ID, Name: a.DisplayName(), Number: number, Leader: s.Leader != nil && s.Leader.ID == a.ID}
+	if s.IsRemoved(a.ID) {
+		m.State = components.State{Kind: cluster.Down, Text: cluster.RemoveTextsIn(r.Words).State}
+		return m
+	}
 	joining := a.Err == nil && n.Database == "" && !slices.Contains(s.Voters, a.ID)
 	switch {
 	case joining:
