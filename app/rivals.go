@@ -158,13 +158,30 @@ var otherCluster = finding.Kind{
 	},
 }
 
+var leftBehind = finding.Kind{
+	ID: otherCluster.ID, Check: finding.CheckCluster, Severity: finding.Error,
+	EN: finding.Text{
+		Problem: "The listed member {1} belongs to another cluster: it has its data from before this cluster was recovered.",
+		Fix:     "Stop only that node, move its data folder aside, and start it. Leave the other nodes running.",
+	},
+	ZH: finding.Text{
+		Problem: "成员列表中的 {1} 属于另一个集群：它的数据来自本集群恢复之前。",
+		Fix:     "只需停止该节点，移走它的数据目录后重新启动。其他节点请保持运行。",
+	},
+}
+
 // rivalFindings returns a finding for each listed member of another cluster.
 func (n *clusterNode) rivalFindings() (list []finding.Finding) {
 	if n.bootstrapper == nil {
 		return nil
 	}
-	for _, addr := range slices.Sorted(maps.Keys(n.listedRivals())) {
-		list = append(list, otherCluster.New(addr, addr))
+	listed, self := n.listedRivals(), n.identity()
+	for _, addr := range slices.Sorted(maps.Keys(listed)) {
+		kind := otherCluster
+		if listed[addr].Cluster == self.Replaces {
+			kind = leftBehind
+		}
+		list = append(list, kind.New(addr, addr))
 	}
 	return list
 }
