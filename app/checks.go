@@ -117,7 +117,9 @@ func (s *node) checkStates(states []clusterquery.Answer[clusterquery.Node]) *che
 			}
 		}
 	}
-	return checks.Run(f)
+	report := checks.Run(f)
+	shareLeftBehind(report.Findings)
+	return report
 }
 
 // checked has the latest results of watchFindings.

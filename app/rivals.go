@@ -170,6 +170,21 @@ var leftBehind = finding.Kind{
 	},
 }
 
+// shareLeftBehind gives all nodes' findings about a rival the text of leftBehind if one node has it. Only the node on which the
+// cluster was recovered knows the cluster's former ID.
+func shareLeftBehind(list []finding.Finding) {
+	for _, known := range list {
+		if known.EN.Fix != leftBehind.EN.Fix {
+			continue
+		}
+		for i := range list {
+			if f := &list[i]; f.ID == known.ID && f.Subject == known.Subject {
+				f.EN, f.ZH = known.EN, known.ZH
+			}
+		}
+	}
+}
+
 // rivalFindings returns a finding for each listed member of another cluster.
 func (n *clusterNode) rivalFindings() (list []finding.Finding) {
 	if n.bootstrapper == nil {

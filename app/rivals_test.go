@@ -3,6 +3,7 @@ package app
 import (
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/finding"
 	"github.com/nacre-server/nacre/server/cluster/link"
 )
 
@@ -30,6 +31,16 @@ func TestMustYield(t *testing.T) {
 		self := link.Identity{Node: "b", Cluster: "own", ClusterStatus: tt.self}
 		if got := mustYield(self, link.Identity{Node: "a", Cluster: "other", ClusterStatus: tt.rival}, tt.established, !tt.leaderless); got != tt.want {
 			t.Errorf("%s: %v", name, got)
+		}
+	}
+}
+
+func TestAllNodesAdviseToEmptyOnlyTheNodeFromBeforeARecovery(t *testing.T) {
+	list := []finding.Finding{otherCluster.New("old", "old"), leftBehind.New("old", "old"), otherCluster.New("stray", "stray")}
+	shareLeftBehind(list)
+	for i, want := range []finding.Kind{leftBehind, leftBehind, otherCluster} {
+		if list[i].EN.Fix != want.EN.Fix {
+			t.Errorf("advice %d about %s = %q, want %q", i, list[i].Subject, list[i].EN.Fix, want.EN.Fix)
 		}
 	}
 }
