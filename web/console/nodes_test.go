@@ -153,7 +153,7 @@ func TestRemovingMemberBelowQuorumRequiresConfirmation(t *testing.T) {
 	s.shows("/console/cluster", "The cluster is degraded. 2 of 3 nodes are up. One more failure stops writes.", gone.Members().Self().Addr()+" Down for", "only 1 of them up, and needs 2")
 	s.shows("/", "Degraded: 2 of 3 nodes up", "One more failure stops writes.", gone.Members().Self().Addr()+": Unreachable from this node")
 	outdated.Set("typed", name)
-	s.follow(s.post(pathRemoveNode, outdated)).is(200, name+" was not removed, because the state of the cluster changed")
+	s.follow(s.post(pathRemoveNode, outdated)).says(name + " was not removed, because the state of the cluster changed")
 	s.post(pathRemoveNode, s.get("/console/cluster").nodeRemoval(leaving)).is(400, name)
 	s.shows("/console/cluster", "2 of 3 nodes are up.")
 	s.post(pathRemoveNode, s.get("/console/cluster").nodeRemoval(gone.Members().Self().ID)).is(303)

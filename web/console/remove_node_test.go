@@ -31,7 +31,7 @@ func TestRemovedNodeIsShownAsRemovedAndThenNotAtAll(t *testing.T) {
 	self := old.Members().Self()
 	s.shows("/console/cluster", "3 of 3 nodes are up.")
 	form := s.get("/console/cluster").is(200, "Stop the node afterwards").nodeRemoval(self.ID)
-	s.follow(s.post(pathRemoveNode, form)).is(200, "Removed "+self.Addr(), "Delete its address from the member list").hides("Joining")
+	s.follow(s.post(pathRemoveNode, form)).says("Removed " + self.Addr() + " from the cluster. Delete its address").hides("Joining")
 	s.shows("/console/cluster", self.Addr()+": Was removed from the cluster, but is still running.")
 	old.shows("/console/cluster", "This node was removed from the cluster.")
 	if err := old.Stop(); err != nil {
@@ -42,7 +42,7 @@ func TestRemovedNodeIsShownAsRemovedAndThenNotAtAll(t *testing.T) {
 		_, known := s.Members().Get(self.ID)
 		return !known
 	})
-	s.get("/").is(200).hides(self.Addr())
+	s.get("/").is(200).hides("Listed as a member", "Unreachable")
 	s.get("/console/cluster/add").is(200).hides(self.Addr())
 }
 

@@ -8,6 +8,7 @@ import (
 )
 
 func TestRemovedNodeIsToldFromJoiningNode(t *testing.T) {
+	const stillRuns, joins = "warning node-removed x", "warning node-not-ready x"
 	voters := []string{"n0", "n1", "n2"}
 	for _, c := range []struct {
 		name      string
@@ -17,12 +18,12 @@ func TestRemovedNodeIsToldFromJoiningNode(t *testing.T) {
 		isRemoved bool
 		findings  string
 	}{
-		{name: "knows of its removal", node: clusterquery.Node{Removed: true, Voters: voters}, isRemoved: true, findings: "warning node-removed x"},
-		{name: "missed its removal", node: clusterquery.Node{Voters: []string{"n0", "x"}}, isRemoved: true, findings: "warning node-removed x"},
+		{name: "knows of its removal", node: clusterquery.Node{Removed: true, Voters: voters}, isRemoved: true, findings: stillRuns},
+		{name: "missed its removal", node: clusterquery.Node{Voters: []string{"n0", "x"}}, isRemoved: true, findings: stillRuns},
 		{name: "removed and stopped", err: errors.New("timeout"), isRemoved: true},
-		{name: "asks to join", findings: "warning node-not-ready x"},
-		{name: "joined after the leader answered", node: clusterquery.Node{Voters: voters}, findings: "warning node-not-ready x"},
-		{name: "loaded a snapshot from before its join", node: clusterquery.Node{Removed: true}, isLearner: true, findings: "warning node-not-ready x"},
+		{name: "asks to join", findings: joins},
+		{name: "joined after the leader answered", node: clusterquery.Node{Voters: voters}, findings: joins},
+		{name: "loaded a snapshot from before its join", node: clusterquery.Node{Removed: true}, isLearner: true, findings: joins},
 		{name: "failed while joining", err: errors.New("timeout"), isLearner: true, findings: "warning node-unreachable x"},
 	} {
 		f := healthy(3)

@@ -40,7 +40,9 @@ func isCopied(name string) bool {
 
 // changedSettings returns the settings of this server that don't have their default value.
 func (v *view) changedSettings() []settings.Line {
-	return slices.DeleteFunc(v.Settings.Describe(), func(l settings.Line) bool { return l.From == settings.FromDefault || l.Value == l.Default })
+	return slices.DeleteFunc(v.Settings.Describe(), func(l settings.Line) bool {
+		return l.From == settings.FromDefault || l.Value == l.Default
+	})
 }
 
 // settingsFor returns the settings for a node at the given address. It copies the settings that all nodes share, except for
