@@ -50,7 +50,7 @@ func TestCommandCopiesNoNodeSettingOrSecret(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	v := &view{&page.Request{}}
+	v := &view{&page.Request{Server: &page.Server{}}}
 	v.Settings, v.Words = set, i18n.All[0]
 	got := v.command("", "", v.settingsFor(cluster.Entry{Host: "10.0.0.4", Port: 8848}, "data", nil)).Code
 	for text, want := range map[string]bool{
