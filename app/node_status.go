@@ -87,7 +87,8 @@ func (s nodeStatus) addCluster(n *clusterquery.Node) {
 		return
 	}
 	n.HTTPAddr, n.LeaderID, n.Voters = s.nodeName(), s.backend.Leader(), s.backend.Voters()
-	n.Removed = s.backend.Removed()
+	// Raft's members change a moment before the backend reports the removal.
+	n.Removed = s.backend.Removed() || len(n.Voters) > 0 && s.hasLeft(n.ID)
 	if n.Leader = n.LeaderID == n.ID; !n.Leader {
 		return
 	}

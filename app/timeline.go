@@ -38,7 +38,7 @@ func (s *operations) Recorder() *incidents.Recorder {
 		Delay: s.tuning.IncidentDelay, Requests: s.tuning.Record,
 		Ready: func() bool { return s.backend.Ready() == nil }, Leads: s.Leads, Strong: s.confirmer.Strong,
 		Item: s.configs.Item, Checker: notingChecker{s.incidentChecks, s.nodes}, Visitors: s.nodes.Visitors, Report: s.nodes.SetHealth,
-		UnstoredDown: s.unstoredDown, HasLeft: o.hasLeft,
+		UnstoredDown: s.unstoredDown, HasLeft: s.hasLeft,
 		Nodes: o.members, Usage: o.usage, Crashed: s.crashes.Store, Changes: o.changesBefore, Served: o.served, Undone: o.undone, Kept: o.kept,
 		Notified: func(i *timeline.Incident, ended bool) bool { return events.Notified(s.notify, i, ended) },
 	})
@@ -85,7 +85,7 @@ func (s *store) unstoredDown() (list []timeline.Node) {
 }
 
 // hasLeft reports whether there is a raft group, and the node with this ID is no part of it.
-func (s observer) hasLeft(id string) bool {
+func (s *store) hasLeft(id string) bool {
 	e, isEmbedded := s.backend.(*embedded)
 	return isEmbedded && !e.IsMember(id)
 }
