@@ -105,7 +105,9 @@ func TestOnlyMembersThatLeaveAreStoredAsRemoved(t *testing.T) {
 	s := newShop(t)
 	s.recorder.cfg.HasLeft = func(id string) bool { return id != "n1" }
 	one, two := timeline.Node{ID: "n1", Name: "one", StartedMs: 2}, timeline.Node{ID: "n2", Name: "two", StartedMs: 2}
-	for _, members := range [][]timeline.Node{{{StartedMs: 1}}, {one, two}, {one}} { // a standalone server grows, and shrinks
+	replacement := timeline.Node{ID: "n3", Name: "two", StartedMs: 3}
+	// A standalone server grows, replaces a node, and shrinks.
+	for _, members := range [][]timeline.Node{{{StartedMs: 1}}, {one, two}, {one, replacement}, {one}} {
 		s.recorder.cfg.Nodes = func(context.Context) []timeline.Node { return members }
 		s.clock.Add(10 * time.Second)
 		s.recorder.Sample()

@@ -422,6 +422,8 @@ func (r *Recorder) addNodes(ctx context.Context, b *batch) {
 		case mayBeUnmet && (r.cfg.HasLeft == nil || !r.cfg.HasLeft(was.ID)):
 			was.Leader = false
 			nodes = append(nodes, was)
+		case slices.ContainsFunc(nodes, func(n timeline.Node) bool { return n.Name == was.Name }):
+			// It was replaced. An event with this name would seem to be about the new node.
 		default:
 			add(timeline.NodeRemoved, &was, b.nowMs)
 		}
