@@ -14,7 +14,7 @@ import (
 )
 
 // replaceNode starts a cluster, loses a node, and returns its replacement at a new address and the lost node's ID. The lost
-// node is still a voter, and the replacement has never met it.
+// node is still a voter, and no node can tell the replacement about it.
 func replaceNode(t *testing.T) (replacement *Server, lost string) {
 	t.Helper()
 	c := Cluster(t, 3, OnOwnHost(), AdminPassword("correct horse battery"), withMaster(masterA))
@@ -26,6 +26,13 @@ func replaceNode(t *testing.T) (replacement *Server, lost string) {
 			return m.State == cluster.Down
 		})
 	}
+	await.True(t, "no node knows the lost one", func() bool { // a node that still does can tell the other
+		c.Nodes[0].Members().Forget(lost)
+		c.Nodes[1].Members().Forget(lost)
+		_, firstKnows := c.Nodes[0].Members().Get(lost)
+		_, secondKnows := c.Nodes[1].Members().Get(lost)
+		return !firstKnows && !secondKnows
+	})
 	replacement = c.Add()
 	c.WaitReady()
 	replacement.waitAdmin(t)

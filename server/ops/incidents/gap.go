@@ -1,11 +1,18 @@
 package incidents
 
-import "github.com/nacre-server/nacre/server/domain/timeline"
+import (
+	"time"
+
+	"github.com/nacre-server/nacre/server/domain/timeline"
+)
+
+// minGap is the usual time between two batches. A shorter pause is no gap.
+const minGap = 10 * time.Second
 
 // followsGap reports whether no node has observed the cluster for a while between the last batch and the start of this node's own
-// observation. The time between two batches is too short to count.
+// observation.
 func (r *Recorder) followsGap(stored timeline.Head) bool {
-	usual := r.cfg.Interval
+	usual := minGap
 	if r.joinedLeader { // that leader was observing, and stores nothing between heartbeats unless something happens
 		usual += heartbeat
 	}
