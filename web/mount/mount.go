@@ -280,7 +280,7 @@ func local(to string) bool { return strings.HasPrefix(to, "/") && !strings.HasPr
 var links = [][]byte{
 	[]byte("href"), []byte("src"), []byte("action"), []byte("formaction"), []byte("hx-get"), []byte("hx-post"),
 	[]byte("data-activity"), []byte("data-again"), []byte("data-chart"), []byte("data-check"), []byte("data-draft"), []byte("data-drafts"),
-	[]byte("data-lay-out"), []byte("data-receivers"), []byte("data-zoom"),
+	[]byte("data-lanes"), []byte("data-lay-out"), []byte("data-receivers"), []byte("data-zoom"),
 }
 
 // HTML prepends `base` to a page's links to this server. Quotes in text and attribute values must already be
