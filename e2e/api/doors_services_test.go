@@ -172,6 +172,10 @@ func listButton(do string) door {
 // selectionButton ticks the instance on the application's page, and presses a button below the list.
 func selectionButton(do string) door {
 	ticked := step{form: instancesForm, set: map[string]string{"row": shopRow}, press: "do=" + do}
+	if do == "drain" { // it first asks for the durations
+		ticked.form, ticked.press = instancesForm+"/drain", "Drain…"
+		return door{page: shopPage, steps: []step{ticked, {form: instancesForm, with: "do=" + do}}, unguarded: listIsLive}
+	}
 	return door{page: shopPage, steps: []step{ticked}, unguarded: listIsLive}
 }
 
