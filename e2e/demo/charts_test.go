@@ -87,6 +87,11 @@ func checkCharts(t *testing.T, server string) {
 	if len(checked) != 2 {
 		t.Errorf("the activity of the last hour covers only the series %v, want publishes and failing", checked)
 	}
+	const clients = "cluster_processes"
+	before := peak(nodes, clients, restarts[0]-2*minuteMs, restarts[0]-minuteMs)
+	if after := peak(nodes, clients, restarts[0], restarts[0]+5*minuteMs); after > before {
+		t.Errorf("the restart of the leader raises the clients from %v to %v, want no client to count twice", before, after)
+	}
 	if got := peak(nodes, "failing", restarts[0], restarts[0]+25*minuteMs); got != 0 {
 		t.Errorf("%v instances fail after the restart of the leader, want 0", got)
 	}

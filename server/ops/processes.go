@@ -220,7 +220,9 @@ func (o Clients) group(c Caller, namespace string, all clusterquery.Connections)
 	for i := range list {
 		roles = roles[:0]
 		for _, x := range list[i].Connections {
-			roles = append(roles, usages[x.Uses].role)
+			if !x.Unknown { // the client of a node that doesn't respond may have connected to another node since
+				roles = append(roles, usages[x.Uses].role)
+			}
 		}
 		list[i].Copies = len(clusterquery.SeparatePrograms(roles))
 		slices.SortFunc(list[i].Connections, func(a, b *clusterquery.Connection) int {

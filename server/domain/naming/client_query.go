@@ -81,7 +81,9 @@ func (c ClientState) Only(readable func(Key) bool) (ClientState, bool) {
 type ClientSummary struct {
 	Client
 	// Copy is true if another node owns the client.
-	Copy                  bool
+	Copy bool
+	// Absent is true if no node is in contact with the client. It may have registered again under another ID.
+	Absent                bool
 	Revision              uint64
 	SeenMs                int64
 	Published, Subscribed int
@@ -270,6 +272,7 @@ func (c *Session) summary(readable func(Key) bool) ClientSummary {
 		return true
 	}
 	for _, p := range c.pubs.Items() {
+		out.Absent = out.Absent || p.noContactSince() != 0
 		if add(&out.Published, p.service) && (out.Service == "" || p.service.key.Name < out.Service) {
 			out.Service = p.service.key.Name
 		}

@@ -57,7 +57,9 @@ func (n *Nodes) CountProcesses(ctx context.Context) (count ProcessCount) {
 	var placements []placement
 	var roles []Role
 	bare := map[string]placement{} // connections that have neither an application name nor configurations, by IP address
+	responds := map[string]bool{}
 	for _, a := range n.Usage(ctx) {
+		responds[a.ID] = a.Err == nil
 		for _, c := range a.Value.Clients {
 			x := process.Connection{IP: c.IP, App: c.App, Language: c.Language}
 			if process.AppName(c.App) == "" {
@@ -86,6 +88,10 @@ func (n *Nodes) CountProcesses(ctx context.Context) (count ProcessCount) {
 			at.rank = rankRegisters
 		}
 		placements = append(placements, at)
+		// A client that has lost its node stays listed for a while beside its new connection, and is no second program.
+		if c.Absent || c.Copy && !responds[c.Node] {
+			c.Service = ""
+		}
 		roles = append(roles, Role{Service: c.Service})
 	}
 	all, hasProcess := map[process.ID]placement{}, map[string]bool{}
