@@ -15,7 +15,7 @@ type Texts struct {
 	AllClients, InApplications, ShowAllOf               string
 	For                                                 string // placeholder: duration
 	NeverAcked, Looping, NextPoll                       string
-	StoppedPolling, Gone, Copies string
+	StoppedPolling, Gone, Copies                        string
 	OnNode                                              string // placeholder: node
 	Export                                              string
 	Online, StateFor                                    string // StateFor: state, duration
@@ -53,9 +53,9 @@ var texts = i18n.Add(&Texts{
 	NeverAcked:        "Notified %s time{|s} without an acknowledgment.",
 	Looping:           "Polls repeatedly with an outdated MD5.",
 	NextPoll:          "Fetches changes with its next poll.",
-	StoppedPolling: "It has stopped polling.",
-	Gone: "Disconnected since the change",
-	Copies: "%s clients",
+	StoppedPolling:    "It has stopped polling.",
+	Gone:              "Disconnected since the change",
+	Copies:            "%s clients",
 	OnNode:            "on %s",
 	Export:            "Export clients as CSV",
 	Online:            "%s online",
@@ -89,9 +89,9 @@ var texts = i18n.Add(&Texts{
 	NeverAcked:        "已通知 %s 次，仍未确认。",
 	Looping:           "反复使用旧的 MD5 轮询。",
 	NextPoll:          "将在下次轮询时获取变更。",
-	StoppedPolling: "已停止轮询。",
-	Gone: "变更后断开的客户端",
-	Copies: "%s 个客户端",
+	StoppedPolling:    "已停止轮询。",
+	Gone:              "变更后断开的客户端",
+	Copies:            "%s 个客户端",
 	OnNode:            "节点 %s",
 	Export:            "导出客户端 CSV",
 	Online:            "%s 在线",

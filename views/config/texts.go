@@ -11,7 +11,7 @@ type Texts struct {
 	HaveRevision, OneHasRevision       string // clients that have it, all clients, revision
 	KeepCanary, Lost                   string // number of clients
 	Attributes, ReadRaw, Editing       string // Editing: user
-	Deleted   string // name
+	Deleted                            string // name
 	Draft                              string // time ago
 	PublishedBy                        string // user, time ago
 
@@ -22,7 +22,7 @@ type Texts struct {
 	Created, Encrypted, EncryptedText                    string
 	NotFoundTitle, NotFoundText, Create, SeeHistory      string // NotFoundText: name, group, namespace
 	Duplicate                                            string
-	AlreadyDeleted                          string // name
+	AlreadyDeleted                                       string // name
 	SnippetInstall, SnippetCode                          string
 	SnippetPorts                                         string // HTTP port, gRPC port
 	SnippetPortWarning                                   string // gRPC port, port that SDKs expect

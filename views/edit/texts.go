@@ -59,8 +59,8 @@ type Texts struct {
 	DraftLoginEnded, LoginEnded, RequestFailed              string
 	SecretsHidden, Reveal, TypeSecret                       string
 	ProblemCount, Instances, Clients                        string // number
-	And, WillReceive, NoClients string
-	NoResponse string // the text about the receivers, nodes
+	And, WillReceive, NoClients                             string
+	NoResponse                                              string // the text about the receivers, nodes
 }
 
 var texts = i18n.Add(&english, &chinese)

@@ -29,8 +29,8 @@ type Clients struct {
 	Attempts                                               string // number of notifications
 	None, NoneText, NoneAction                             string
 	Configs                                                string
-	ClientsUnknown, ClientsUnknownText string
-	OnMissingNodes, AndOnMissingNodes string // OnMissingNodes: nodes; AndOnMissingNodes: addresses, nodes
+	ClientsUnknown, ClientsUnknownText                     string
+	OnMissingNodes, AndOnMissingNodes                      string // OnMissingNodes: nodes; AndOnMissingNodes: addresses, nodes
 	Unknown, Incomplete                                    string
 	LastSeen                                               string
 	SameAddress                                            string
@@ -75,7 +75,7 @@ var englishClients = Clients{
 	Notified: "Notified %s client{|s}.", NotifiedNone: "No clients to notify: all connected clients have received it.",
 	Attempts: "Notified %s time{|s}.",
 	None:     "No connected clients", NoneText: "Applications appear here when they connect, poll or send a heartbeat.", NoneAction: "Connect application",
-	Configs: "Configurations",
+	Configs:        "Configurations",
 	ClientsUnknown: "Clients unknown", ClientsUnknownText: "Clients may be connected to a node that did not respond.",
 	OnMissingNodes: "any host connected to %s (no response)", AndOnMissingNodes: "%s and any host connected to %s (no response)",
 	Unknown: "Unknown", Incomplete: "Incomplete",
@@ -119,7 +119,7 @@ var chineseClients = Clients{
 	Notified: "已通知 %s 个客户端。", NotifiedNone: "无需通知：所有已连接的客户端均已收到。",
 	Attempts: "已通知 %s 次。",
 	None:     "没有已连接的客户端", NoneText: "应用建立连接、轮询或发送心跳后会显示在这里。", NoneAction: "接入应用",
-	Configs: "配置",
+	Configs:        "配置",
 	ClientsUnknown: "客户端未知", ClientsUnknownText: "未响应的节点上可能有客户端连接。",
 	OnMissingNodes: "连接到 %s（无响应）的主机", AndOnMissingNodes: "%s 以及连接到 %s（无响应）的主机",
 	Unknown: "未知", Incomplete: "数据不完整",

@@ -16,8 +16,8 @@ type Frame struct {
 	Offline, Back                                         string
 	NoAnswer, OtherUser, SignInElsewhere                  string
 	StatusUnknown, ProxyLimit, OldBrowser                 string
-	SessionEnded string
-	PageStale, PagePaused string // time of the last update
+	SessionEnded                                          string
+	PageStale, PagePaused                                 string // time of the last update
 	PaletteNone, PaletteRecent, PaletteActions            string
 	PalettePages, PaletteConfigs, PaletteNamespaces       string
 	PaletteNew, PaletteTheme, PaletteLanguage             string // PaletteTheme: theme; PaletteLanguage: language
@@ -44,7 +44,7 @@ var englishFrame = Frame{
 	InsecureText: "The server runs with --insecure: anyone who can reach %s can read and change all configurations. Bind it to a loopback address or restrict network access.",
 	Offline:      "Connection to the server lost. Your input is kept. Reconnecting…", Back: "Reconnected.",
 	PageStale:       "This page may be out of date. Last update: %s. Retrying…",
-	PagePaused: "Paused. Last update: %s.",
+	PagePaused:      "Paused. Last update: %s.",
 	SessionEnded:    "Your session has expired. Your input is kept, and this page continues after you sign in.",
 	SignInElsewhere: "Sign in again",
 	OtherUser:       "Another user has signed in. This page continues when its own user signs in again. Reload it to continue as the other user.",
@@ -79,7 +79,7 @@ var chineseFrame = Frame{
 	InsecureText: "服务器以 --insecure 启动，任何能访问 %s 的人都可以读取和修改所有配置。请改为监听回环地址，或限制网络访问。",
 	Offline:      "与服务器的连接已断开。您输入的内容已保留，正在重新连接…", Back: "已重新连接。",
 	PageStale:       "页面内容可能已过时。最后更新：%s。正在重试…",
-	PagePaused: "已暂停刷新。最后更新：%s。",
+	PagePaused:      "已暂停刷新。最后更新：%s。",
 	SessionEnded:    "会话已过期。您输入的内容已保留，登录后可在本页继续。",
 	SignInElsewhere: "在新标签页中登录",
 	OtherUser:       "另一位用户已登录。原用户重新登录后可在本页继续；刷新页面则以新用户的身份继续。",

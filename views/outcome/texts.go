@@ -7,7 +7,7 @@ type Texts struct {
 	Suspect, SuspectHint                        string
 	Title                                       string
 	Received                                    string // count
-	NoClients, ExpiredHint       string
+	NoClients, ExpiredHint                      string
 	NoClientsHint                               string
 	OnCanary, Lost, Left                        string // number
 	NotChecked, Checking, Unknown, DegradedHint string

@@ -42,7 +42,7 @@ type Texts struct {
 	PromoteStays                              string
 	Stop, StopTitle, StopText, Change         string // StopText: clients
 	StopStays                                 string
-	Uncounted UncountedTexts
+	Uncounted                                 UncountedTexts
 	StopOnlyText                              string // clients
 	StopOnlyStays                             string
 	WidenTitle, WidenText, ChangeClients      string
@@ -136,10 +136,10 @@ var english = Texts{
 	Promote:    "Publish to all", PromoteTitle: "Publish this canary to all clients?", PromoteText: "All %s client{|s} receive{s|} this version, and the canary ends.", PromoteStays: "The replaced version stays in the history.", PromoteSome: "%s of %s clients receive this version, and the canary ends. The others keep their own canary.",
 	Stop: "Stop canary", StopTitle: "Stop this canary?", StopText: "%s client{|s} return{s|} to the published version.", StopStays: "All other clients keep their version. The canary stays in the history.", Change: "Edit canary",
 	Uncounted: UncountedTexts{
-		Stop: "Its clients return to the published version.",
+		Stop:     "Its clients return to the published version.",
 		StopOnly: "Its clients will find no configuration, because no other version is published.",
-		Promote: "Clients without another canary receive this version, and the canary ends.",
-		Finish: "The remaining tests are skipped, and the other clients receive this version, too.",
+		Promote:  "Clients without another canary receive this version, and the canary ends.",
+		Finish:   "The remaining tests are skipped, and the other clients receive this version, too.",
 	},
 	StopOnlyText: "%s client{|s} will find no configuration, because no other version is published.", StopOnlyStays: "The canary stays in the history.",
 	WidenTitle: "Clients of this canary", WidenText: "The content stays the same. Clients that no longer match return to the published version.", ChangeClients: "Change clients",
@@ -234,10 +234,10 @@ var chinese = Texts{
 	Promote:    "全量发布", PromoteTitle: "全量发布该灰度版本？", PromoteText: "全部 %s 个客户端都会收到该版本，灰度发布随之结束。", PromoteStays: "被替换的版本可在历史版本中查看。", PromoteSome: "%s / %s 个客户端会收到该版本，灰度发布随之结束。其余客户端保留各自的灰度版本。",
 	Stop: "停止灰度发布", StopTitle: "停止该灰度发布？", StopText: "%s 个客户端将恢复为正式版本。", StopStays: "其他客户端不受影响，灰度版本可在历史版本中查看。", Change: "编辑灰度版本",
 	Uncounted: UncountedTexts{
-		Stop: "其客户端将恢复为正式版本。",
+		Stop:     "其客户端将恢复为正式版本。",
 		StopOnly: "没有正式版本，其客户端将读取不到该配置。",
-		Promote: "未使用其他灰度版本的客户端都会收到该版本，灰度发布随之结束。",
-		Finish: "将跳过剩余的验证，其余客户端也会收到该版本。",
+		Promote:  "未使用其他灰度版本的客户端都会收到该版本，灰度发布随之结束。",
+		Finish:   "将跳过剩余的验证，其余客户端也会收到该版本。",
 	},
 	StopOnlyText: "没有正式版本，%s 个客户端将读取不到该配置。", StopOnlyStays: "灰度版本可在历史版本中查看。",
 	WidenTitle: "灰度范围", WidenText: "内容不变。不再匹配的客户端将恢复为正式版本。", ChangeClients: "调整范围",
