@@ -234,7 +234,11 @@ func TestRepeatedOfflineWaitsOnlyForWhatIsLeft(t *testing.T) {
 		out := &duringWait{do: interrupt}
 		code := cli.Main(ctx, clitest.Words(step.command), cli.Env{Stdout: out, Stderr: out, Environ: s.Environ, HintTimeout: await.Limit})
 		interrupt()
-		if step.wait == "" && code != 0 || step.wait != "" && !strings.Contains(out.String(), "Waiting "+step.wait) {
+		isRight := code == 0
+		if step.wait != "" {
+			isRight = strings.Contains(out.String(), "Waiting "+step.wait)
+		}
+		if !isRight {
 			t.Errorf("%s: exit code %d with %q, want the wait %q", step.name, code, out, step.wait)
 		}
 	}

@@ -23,7 +23,9 @@ type nodeCharts struct {
 // at returns the value of a series at a time, or NaN.
 func (c *nodeCharts) at(name string, ms int64) float64 {
 	for _, s := range c.Series {
-		if i := int((ms - c.StartMs) / c.StepMs); s.Name == name && ms >= c.StartMs && i < len(s.Values) && s.Values[i] != nil {
+		i := int((ms - c.StartMs) / c.StepMs)
+		isInRange := ms >= c.StartMs && i < len(s.Values)
+		if s.Name == name && isInRange && s.Values[i] != nil {
 			return *s.Values[i]
 		}
 	}

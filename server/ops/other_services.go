@@ -48,7 +48,10 @@ func (s Services) OtherServices(c Caller, k naming.Key, id naming.InstanceID, wh
 	isLeaving := !given.Enabled || given.IsDraining()
 	var inOtherState, withOtherWeight []Registration
 	for _, r := range i.Services {
-		hasOtherState := isLeaving && r.Enabled || !isLeaving && r.IsKeptOffline()
+		hasOtherState := r.IsKeptOffline()
+		if isLeaving {
+			hasOtherState = r.Enabled
+		}
 		switch {
 		case r.Key == k:
 		case what.State && hasOtherState:

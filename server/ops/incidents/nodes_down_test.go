@@ -61,7 +61,8 @@ func TestFailureThatCostsTheQuorumIsStoredOnce(t *testing.T) {
 				pass(first, second, restarted)
 			}
 			got := s.storedEvents(timeline.NodeDown)
-			if len(got) != c.want || c.want == 1 && (got[0].AtMs != downMs || got[0].Key.Name != "two") {
+			isOther := len(got) == 1 && (got[0].AtMs != downMs || got[0].Key.Name != "two")
+			if len(got) != c.want || isOther {
 				t.Errorf("stored %+v, want %d failure of two at %d", got, c.want, downMs)
 			}
 		})

@@ -208,7 +208,8 @@ func (v *view) lacking(members []cluster.Member, nodes []clusterquery.NodeHistor
 	var names []string
 	for _, m := range members {
 		isCovered := func(h clusterquery.NodeHistory) bool {
-			return h.ID == m.ID && (h.Current || !shown.isLive() && h.Hour.EndMs() >= shown.ToMs)
+			coversPast := !shown.isLive() && h.Hour.EndMs() >= shown.ToMs
+			return h.ID == m.ID && (h.Current || coversPast)
 		}
 		if !slices.ContainsFunc(nodes, isCovered) {
 			names = append(names, m.Name)

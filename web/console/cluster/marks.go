@@ -165,7 +165,8 @@ func (v *view) nodeMarks(s *story, stored []timeline.Event) (list []mark) {
 		lengthMs := x.ToMs - x.FromMs
 		isRestart := lengthMs <= lostMs && slices.ContainsFunc(restarts, func(ms int64) bool { return x.FromMs <= ms && ms <= x.ToMs })
 		isStored := func(e timeline.Event) bool {
-			return e.Kind == timeline.Leader && e.Key.Name == name && max(e.AtMs-x.FromMs, x.FromMs-e.AtMs) <= 2*blurMs(e.AtMs, v.Now.UnixMilli())
+			isNear := max(e.AtMs-x.FromMs, x.FromMs-e.AtMs) <= 2*blurMs(e.AtMs, v.Now.UnixMilli())
+			return e.Kind == timeline.Leader && e.Key.Name == name && isNear
 		}
 		switch {
 		case x.Kind == partDown:

@@ -229,7 +229,8 @@ func (v *instanceView) questionOf(do string, ids []naming.InstanceID) question {
 // it may leave a service without a serving instance only if the question has said so.
 func (v *instanceView) confirmInstances(q question, back string) error {
 	hidden := keyFields(v.key, [2]string{"back", back}, [2]string{fieldShown, q.plan.Shown()})
-	namespace, stays := q.plan.Edits[0].Key.Namespace, joinSentences(v.servicesText(q.ids, q.plan.Edits), v.servingText(v.keepServing(q.plan.Edits)))
+	namespace := q.plan.Edits[0].Key.Namespace
+	stays := joinSentences(v.servicesText(q.ids, q.plan.Edits), v.servingText(v.keepServing(q.plan.Edits)))
 	if len(q.plan.Emptied) > 0 {
 		namespace, hidden = q.plan.Emptied[0].Namespace, append(hidden, [2]string{fieldSure, "1"})
 	}

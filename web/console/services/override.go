@@ -148,6 +148,8 @@ func (v *instanceView) othersVersion(i *ops.AppInstance, id naming.InstanceID, f
 // field is saved in the instance's other services, too, and they keep their other values.
 func (v *instanceView) overrideGoals(i *ops.AppInstance, id naming.InstanceID, field string, p naming.Patch) ([]ops.InstanceGoal, error) {
 	goals, err := v.Ops.Services.GoalsFor(v.Caller(), i, naming.Goal{}, v.isSure())
+	isEnabled := p.Enabled != nil && *p.Enabled
+	bringsOnline := field == "enabled" && isEnabled && !p.Temporary
 	for n := range goals {
 		g, patch := &goals[n], p
 		if g.Key != v.key || g.ID != id {
@@ -159,7 +161,7 @@ func (v *instanceView) overrideGoals(i *ops.AppInstance, id naming.InstanceID, f
 			}
 		}
 		g.Patch = patch
-		if field == "enabled" && p.Enabled != nil && *p.Enabled && !p.Temporary {
+		if bringsOnline {
 			g.Goal = ops.Online(patch)
 		}
 	}
