@@ -24,9 +24,9 @@ const (
 const maxPearls = 12
 
 // Instances counts instances by their state.
-type Instances struct{ Healthy, Failing, Offline int }
+type Instances struct{ Healthy, PartlyOffline, Failing, Offline int }
 
-func (n Instances) total() int { return n.Healthy + n.Failing + n.Offline }
+func (n Instances) total() int { return n.Healthy + n.PartlyOffline + n.Failing + n.Offline }
 
 // width returns the percentage of the bar for some of the instances. One of thousands stays visible.
 func (n Instances) width(some int) int {
@@ -181,6 +181,12 @@ func Pearls(n Instances) templ.Component {
 			}
 			for range n.Healthy {
 				templ_7745c5c3_Err = Pearl(Healthy).Render(ctx, templ_7745c5c3_Buffer)
+				if templ_7745c5c3_Err != nil {
+					return templ_7745c5c3_Err
+				}
+			}
+			for range n.PartlyOffline {
+				templ_7745c5c3_Err = Pearl(PartlyOffline).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

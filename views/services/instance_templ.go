@@ -693,7 +693,7 @@ func instanceServices(m InstanceDetail) templ.Component {
 						if templ_7745c5c3_Err != nil {
 							return templ_7745c5c3_Err
 						}
-						templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 39, "</td><td class=\"service-state\">")
+						templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 39, "</td><td>")
 						if templ_7745c5c3_Err != nil {
 							return templ_7745c5c3_Err
 						}
@@ -729,7 +729,7 @@ func instanceServices(m InstanceDetail) templ.Component {
 					}
 					return nil
 				})
-				templ_7745c5c3_Err = clients.Rows("", []components.Column{{Text: w.Service}, {Text: w.Weight}, {Text: w.State}}, nil).Render(templ.WithChildren(ctx, templ_7745c5c3_Var28), templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = clients.Rows("instance-services", []components.Column{{Text: w.Service}, {Text: w.Weight}, {Text: w.State}}, nil).Render(templ.WithChildren(ctx, templ_7745c5c3_Var28), templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

@@ -186,7 +186,7 @@ var texts = i18n.Add(&Texts{
 	Down:             "不可用。",
 	ServiceUnhealthy: "%s 在 %s上不健康。",
 	ServiceDraining:  "%s 正在 %s上优雅下线。",
-	ServiceOffline:   "%s 已在 %s上下线。",
+	ServiceOffline:   "%s 已在 %s中下线。",
 	OfInstances:      "%s / %s 个实例",
 	SomeInstances:    "%s 个实例",
 	LacksChangeOf:    "%s 个尚未收到 %s 的最近变更。",

@@ -64,7 +64,7 @@ func (b *browser) changeOnly(k naming.Key, id naming.InstanceID, action ...strin
 	return b.post(pathInstances, serviceParams(k, append(action, "row", rowOfInstance(id.IP, id.Port, id.Cluster), "only", "1")...))
 }
 
-var instanceCounts = regexp.MustCompile(`1 of 1 instance failing|1 instance (online|offline|without contact)|\b1 (draining|partly offline)\.`)
+var instanceCounts = regexp.MustCompile(`1 of 1 instance failing|1 instance (online|offline|without contact|draining|partly offline)`)
 
 // An instance has two services, and each is in one of five states. No page may count it differently from the others.
 func TestPagesAgreeOnEveryStateOfAnInstance(t *testing.T) {
@@ -78,11 +78,11 @@ func TestPagesAgreeOnEveryStateOfAnInstance(t *testing.T) {
 		case has(absent):
 			return "1 instance without contact", "No contact for"
 		case has(online) && has(offline):
-			return "1 partly offline.", "1 of 2 services offline"
+			return "1 instance partly offline", "1 of 2 services offline"
 		case has(online) && has(draining):
-			return "1 partly offline.", "1 of 2 services draining"
+			return "1 instance partly offline", "1 of 2 services draining"
 		case has(draining):
-			return "1 draining.", "Draining"
+			return "1 instance draining", "Draining"
 		case has(online):
 			return "1 instance online", "nline"
 		}

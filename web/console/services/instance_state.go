@@ -148,10 +148,11 @@ func (v *instanceView) addServices(m *views.InstanceDetail, i *ops.AppInstance, 
 		return
 	}
 	w, texts, mayChangeAll := &v.Words.Services, views.InstanceTextsIn(v.Words), v.Ops.Services.MayChange(v.Caller(), i)
+	names := shortNames(entry{Application: &applications.Application{Fleet: []*ops.AppInstance{i}}})
 	for n := range i.Services {
 		r := &i.Services[n]
 		row := views.InstanceService{
-			Link:  clients.Link{Href: page.InstanceURL(r.Key, r.Of()), Name: r.Key.Name, Detail: placeOf(r)},
+			Link:  clients.Link{Href: page.InstanceURL(r.Key, r.Of()), Name: names[r.Key], Detail: placeOf(r)},
 			Pearl: serviceview.Pearl(r.State), IsCurrent: r == own,
 		}
 		if row.State, row.Note = serviceview.RegistrationState(v.Request, r); !r.Gone {

@@ -97,7 +97,7 @@ func Minute(r *page.Request, ms int64) string {
 	return clock[:max(len(clock)-len(":00"), 0)]
 }
 
-// Counts returns the sentences that say how many instances are in which state, such as "5 instances online, 1 offline. 1 draining."
+// Counts returns the sentences that say how many instances are in which state, such as "5 instances online, 1 offline."
 func Counts(r *page.Request, n *ops.InstanceCounts) (parts []components.State) {
 	w, texts := views.TextsIn(r.Words), views.StateTextsIn(r.Words)
 	add := func(applies bool, kind, text string, numbers ...int) {
@@ -116,8 +116,8 @@ func Counts(r *page.Request, n *ops.InstanceCounts) (parts []components.State) {
 	add(online > 0 && n.Offline == 0, "", w.Online, online)
 	add(online > 0 && n.Offline > 0, "", w.OnlineAndOffline, online, n.Offline)
 	add(online == 0 && n.Offline > 0, "", w.OnlyOffline, n.Offline)
-	add(n.Draining > 0, "wait", i18n.Fill(w.Sentence, texts.Draining), n.Draining)
-	add(n.PartlyOffline > 0, "wait", i18n.Fill(w.Sentence, texts.PartlyOffline), n.PartlyOffline)
+	add(n.Draining > 0, "wait", texts.AreDraining, n.Draining)
+	add(n.PartlyOffline > 0, "wait", texts.ArePartlyOffline, n.PartlyOffline)
 	add(n.Unclear > 0, "wait", i18n.Fill(w.Sentence, w.Unclear), n.Unclear)
 	return parts
 }

@@ -10,7 +10,9 @@ import (
 // Pearls returns the counts for the row of dots that shows the health of instances. Instances of unknown health are drawn
 // as empty rings, like offline instances.
 func Pearls(t *applications.Tally) components.Instances {
-	return components.Instances{Healthy: t.Healthy, Failing: t.Failing(), Offline: t.Offline + t.Unclear + t.Absent}
+	return components.Instances{
+		Healthy: t.Healthy - t.PartlyOffline, PartlyOffline: t.PartlyOffline, Failing: t.Failing(), Offline: t.Offline + t.Unclear + t.Absent,
+	}
 }
 
 // Count returns a label such as "5/6": the healthy instances out of all instances that should be serving. It returns the
