@@ -88,7 +88,7 @@ var englishAdd = AddTexts{
 	Up:             "Up",
 	ChangesShared:  "There is no quorum: every node accepts writes while it can reach the database, and clients are spread across all nodes.",
 	Stage:          "Stage", Members: "Voters", Quorum: "Quorum", Tolerated: "Tolerated failures",
-	Now: "Now", OneMore: "With one more node", TwoMore: "With two more nodes", Both: "Before the old node is removed", After: "After removal",
+	Now: "Now", OneMore: "With one more node", TwoMore: "With two more nodes", Both: "Before the old node is removed", After: "After the replacement",
 	NoMajority: "No quorum: %s of %s node{|s} up, %s required. Start the missing nodes before you add one.",
 	Missing:    "%s is down but still counts as a voter. If it does not return, replace it instead of adding a node.",
 
@@ -147,7 +147,7 @@ var chineseAdd = AddTexts{
 	Up:             "在线节点",
 	ChangesShared:  "不要求过半节点在线：只要能连接数据库，每个节点都可写入，客户端分布在所有节点上。",
 	Stage:          "阶段", Members: "投票节点", Quorum: "最少在线节点", Tolerated: "可容忍故障数",
-	Now: "现在", OneMore: "增加一个节点", TwoMore: "增加两个节点", Both: "移除旧节点之前", After: "移除之后",
+	Now: "现在", OneMore: "增加一个节点", TwoMore: "增加两个节点", Both: "移除旧节点之前", After: "替换之后",
 	NoMajority: "未过半数：%s/%s 个节点在线，至少需要 %s 个。添加节点之前，请先启动离线的节点。",
 	Missing:    "%s 已离线，但仍计为投票节点。如不再恢复，请替换该节点，而不是添加节点。",
 

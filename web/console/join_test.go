@@ -64,7 +64,7 @@ func TestDeadNodeIsReplacedAtSameAddress(t *testing.T) {
 	if err := gone.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	s.shows("/console/cluster/add?replace="+id, name+" is down. A new node at the same address replaces it", "Now 3 2 2 0", "After removal 3 3 2 1", "Automatic once the new node is a voter")
+	s.shows("/console/cluster/add?replace="+id, name+" is down. A new node at the same address replaces it", "Now 3 2 2 0", "After the replacement 3 3 2 1", "Automatic once the new node is a voter")
 	s.get("/console/cluster/add?at=10.0.0.4:8848&replace="+id).is(200, "The node does not respond.", "Remove node").hides("Stop the node")
 	s.get("/console/cluster/add").is(200, name+" is down but still counts as a voter", "the quorum rises to 3, and the fault tolerance stays 0")
 	if err := sites[(lead+2)%3].Stop(); err != nil {
