@@ -146,3 +146,13 @@ func TestIncidentCountsTheInstancesOfAnApplicationOnce(t *testing.T) {
 	f.pass(time.Minute)
 	f.get(f.since).is(200, "Failed 3 of 3 instances of cart, stock,")
 }
+
+func TestActivityCountsMoreInstancesThanAnEventStores(t *testing.T) {
+	t.Parallel()
+	f := newStockFleet(t, "levels", "reservations", "warehouses")
+	for n := range 60 {
+		f.run(fmt.Sprint("127.0.4.", n+1))
+	}
+	f.pass(time.Second)
+	f.wantRows(f.since, "3 services 60 instances came up levels, reservations and 1 more")
+}

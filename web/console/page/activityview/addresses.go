@@ -30,13 +30,19 @@ func repeatedInstances(members []ops.Occurrence) (repeated timeline.Event) {
 		if m.Event == nil || m.Event.Kind != timeline.Instances {
 			continue
 		}
+		var again timeline.Event
 		for _, entry := range m.Event.Addresses {
 			hash := maphash.Comparable(seed, [2]string{m.Event.Key.Namespace, entry})
 			if seen[hash] {
-				repeated.Note(entry[0], nil)
+				again.Note(entry[0], nil)
 			}
 			seen[hash] = true
 		}
+		// An event stores only its first addresses. If all of them are repeated, the others presumably are, too.
+		if again.Up+again.Down+again.Offline == timeline.MaxAddresses {
+			again = *m.Event
+		}
+		repeated.Up, repeated.Down, repeated.Offline = repeated.Up+again.Up, repeated.Down+again.Down, repeated.Offline+again.Offline
 	}
 	return repeated
 }
