@@ -121,6 +121,9 @@ func TestPagesAgreeOnEveryStateOfAnInstance(t *testing.T) {
 				t.Errorf("services %v: %s counts %q, want %q", both, path, got, count)
 			}
 		}
+		if isOnline := count == "1 instance online"; count != "1 instance offline" {
+			s.get("/?ns="+namespace).is(http.StatusOK, map[bool]string{true: "shop 1/1", false: "shop 0/1"}[isOnline])
+		}
 		for _, path := range append(withRows, page.InstanceURL(keys[0], i.Of()), page.InstanceURL(keys[1], i.Of())) {
 			s.get(path).is(http.StatusOK, words)
 		}
@@ -226,6 +229,7 @@ func TestUserWithSomeServicesOfAnInstanceChangesThemOneByOne(t *testing.T) {
 	b.post(action, whole).is(http.StatusForbidden, "services that you may not read").hides("secret-stock")
 	s.wantWeights("after the refusal", i.IP, keys, 1, 1)
 	b.follow(b.post(action, form)).is(http.StatusOK, "Don't stop the process yet")
+	b.get(page.HostURL(i.IP)).is(http.StatusOK, "Don't stop the host yet").hides("can be stopped", "secret-stock")
 	s.wantWeights("after she took her service offline", i.IP, keys, 0, 1)
 }
 

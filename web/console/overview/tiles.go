@@ -171,6 +171,8 @@ func (v *view) tile(a *application, othersHaveChecks bool) home.Tile {
 		t.Note = components.State{Kind: "wait", Text: i18n.Fill(serviceviews.TextsIn(v.Words).Absent, v.Count(a.Absent))}
 	case a.PartlyOffline > 0:
 		t.Note = components.State{Kind: "wait", Text: i18n.Fill(serviceviews.StateTextsIn(v.Words).PartlyOffline, v.Count(a.PartlyOffline))}
+	case a.Draining > 0:
+		t.Note = components.State{Kind: "wait", Text: i18n.Fill(serviceviews.StateTextsIn(v.Words).Draining, v.Count(a.Draining))}
 	case !a.isOnline():
 		t.Note.Text = v.w.NotRunning
 	case a.Vanished > 0:

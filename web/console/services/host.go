@@ -52,7 +52,11 @@ func (v *instanceView) showHost(status int, problem string) error {
 		hasOnline = hasOnline || !i.IsLeaving()
 	}
 	counts := ops.CountInstances(instances)
-	m.Answer = append(serviceview.Counts(v.Request, &counts), v.stopAnswer(v.Ops.Services.CallsAt(v.Caller(), ip, 0), w.CanStop)...)
+	calls := v.Ops.Services.CallsAt(v.Caller(), ip, 0)
+	m.Answer = append(serviceview.Counts(v.Request, &counts), v.stopAnswer(calls, w.CanStop)...)
+	if !hasOnline && len(calls.OpenPorts) > 0 {
+		m.Answer = append(m.Answer, components.State{Kind: "wait", Text: w.HiddenCalled})
+	}
 	if len(instances) == 0 {
 		m.Answer = []components.State{{Text: w.None}}
 	}

@@ -15,13 +15,13 @@ func Pearls(t *applications.Tally) components.Instances {
 	}
 }
 
-// Count returns a label such as "5/6": the healthy instances out of all instances that should be serving. It returns the
+// Count returns a label such as "5/6": the instances that are online and healthy, out of all that aren't offline. It returns the
 // zero value if there are no instances at all.
 func Count(r *page.Request, t *applications.Tally) components.State {
 	if t.Instances+t.Offline == 0 {
 		return components.State{}
 	}
-	s := components.State{Kind: "good", Text: r.Count(t.Healthy) + "/" + r.Count(t.Instances)}
+	s := components.State{Kind: "good", Text: r.Count(t.Online()) + "/" + r.Count(t.Instances)}
 	if t.IsFailing() {
 		s.Kind = "bad"
 	} else if t.Unclear+t.Absent > 0 {
