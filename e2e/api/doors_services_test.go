@@ -28,9 +28,8 @@ func serviceWrites() area {
 	return area{
 		actions: append(instanceActions(), serviceActions()...),
 		notPlayed: map[string]string{
-			"DELETE /naming/hold":                   "a hold begins only after heartbeats have timed out, and ending it stores nothing",
-			"form /console/service/instances/drain": "it only asks for the durations of a drain",
-			"form /console/services/end-hold":       "a hold begins only after heartbeats have timed out, and ending it stores nothing",
+			"DELETE /naming/hold":             "a hold begins only after heartbeats have timed out, and ending it stores nothing",
+			"form /console/services/end-hold": "a hold begins only after heartbeats have timed out, and ending it stores nothing",
 		},
 	}
 }
@@ -172,10 +171,6 @@ func listButton(do string) door {
 // selectionButton ticks the instance on the application's page, and presses a button below the list.
 func selectionButton(do string) door {
 	ticked := step{form: instancesForm, set: map[string]string{"row": shopRow}, press: "do=" + do}
-	if do == "drain" { // it first asks for the durations
-		ticked.form, ticked.press = instancesForm+"/drain", "Drain…"
-		return door{page: shopPage, steps: []step{ticked, {form: instancesForm, with: "do=" + do}}, unguarded: listIsLive}
-	}
 	return door{page: shopPage, steps: []step{ticked}, unguarded: listIsLive}
 }
 
@@ -350,7 +345,8 @@ func drainAction() action {
 		want: []string{"drained within 60 s, offline 10 s later"},
 		doors: []door{
 			{route: "POST /naming/drain?" + shopInstance, inputs: rampSamples()},
-			instanceButton("drain"), selectionButton("drain"),
+			instanceButton("drain"),
+			{page: shopPage, steps: []step{{form: instancesForm + "/drain"}, {form: instancesForm, with: "do=drain"}}},
 		},
 	}
 }

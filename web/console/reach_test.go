@@ -87,5 +87,5 @@ func TestPagesJoinAnApplicationWithTheServiceOfItsName(t *testing.T) {
 			t.Errorf("%s lists the service apart from its application: %s", path, text(a.body))
 		}
 	}
-	s.get(page.ApplicationIn("public", "cart")).is(200, fmt.Sprint(address.IP, " ", address.Port), "a.yml")
+	s.get(page.ApplicationIn("public", "cart")).is(200, address.String(), "a.yml")
 }
