@@ -24,7 +24,7 @@ type Services struct {
 	RegisteredBy, LastBeat                                string
 	FilterInstances, AnyState                             string
 	Online, Offline, Overridden                           string
-	Healthy, Unhealthy                                    string
+	Unhealthy                                             string
 	ClusterOf                                             string // name
 	RegisteredWeight                                      string // registered weight
 	OfflineBy, DrainedBy                                  string // user, time
@@ -43,7 +43,7 @@ type Services struct {
 	NotAsShown, ApplyAnyway                               string
 	FieldsStale                                           string // fields with their current values
 	Selected                                              string // number of instances
-	Drain, DrainText, DrainOver, DrainWait                string
+	DrainText, DrainOver, DrainWait                       string
 	DrainBad, DrainOnly                                   string
 	Draining                                              string // instance
 	DrainingUntil                                         string // duration
@@ -161,7 +161,7 @@ var englishServices = Services{
 	RegisteredBy: "Registered by", LastBeat: "Last heartbeat",
 	FilterInstances: "Address or metadata", AnyState: "Any state",
 	Online: "Online", Offline: "Offline", Overridden: "Overridden",
-	Healthy: "Healthy", Unhealthy: "Unhealthy",
+	Unhealthy: "Unhealthy",
 	ClusterOf: "Cluster %s", RegisteredWeight: "registered as %s",
 	OfflineBy: "Offline · %s, %s", DrainedBy: "Drained · %s, %s", OfflineItself: "registered as offline",
 	KeepServing: "%s other instance{|s} keep{s|} serving.", NoneServing: "No other instance is serving.",
@@ -175,8 +175,8 @@ var englishServices = Services{
 	OfflineText: "Offline instances stay offline until you bring them online again, even if they re-register.",
 	CallsLeft:   "Calls end in %s",
 	Undone:      "Change undone.", UndoTitle: "Undo this change?", UndoButton: "Undo",
-	Selected: "%s selected",
-	Drain:    "Drain", DrainText: "Reduces the weight to 0, then takes the instance offline. The drain continues after a restart.", DrainOver: "Ramp down over (seconds)", DrainWait: "Grace period (seconds)",
+	Selected:  "%s selected",
+	DrainText: "Reduces the weight to 0, then takes the instance offline. The drain continues after a restart.", DrainOver: "Ramp down over (seconds)", DrainWait: "Grace period (seconds)",
 	DrainBad: "Enter whole numbers from 0 to 604,800 seconds (7 days).",
 	Draining: "Draining %s.", DrainingUntil: "Draining, offline in %s", DrainStop: "Stop draining", DrainStopped: "Draining stopped. The original weight is restored.", DrainButton: "Start draining",
 	RemovedAgo: "Removed %s", InstanceUnknown: "This instance is not registered, and no events are recorded.", NotRegistered: "Not registered",
@@ -262,7 +262,7 @@ var chineseServices = Services{
 	RegisteredBy: "注册方", LastBeat: "上次心跳",
 	FilterInstances: "地址或元数据", AnyState: "全部状态",
 	Online: "在线", Offline: "已下线", Overridden: "手动修改",
-	Healthy: "健康", Unhealthy: "不健康",
+	Unhealthy: "不健康",
 	ClusterOf: "集群 %s", RegisteredWeight: "注册值 %s",
 	OfflineBy: "已下线 · %s，%s", DrainedBy: "已优雅下线 · %s，%s", OfflineItself: "注册时即为下线",
 	KeepServing: "还有 %s 个实例在提供服务。", NoneServing: "没有其他实例在提供服务。",
@@ -276,8 +276,8 @@ var chineseServices = Services{
 	OfflineText: "下线后，实例即使重新注册也保持下线状态，直到您手动上线。",
 	CallsLeft:   "调用将在 %s后结束",
 	Undone:      "已撤销。", UndoTitle: "撤销这次修改？", UndoButton: "撤销",
-	Selected: "已选择 %s 项",
-	Drain:    "优雅下线", DrainText: "权重逐步降为 0，然后实例下线。重启不影响该过程。", DrainOver: "权重下降时长（秒）", DrainWait: "下线前等待（秒）",
+	Selected:  "已选择 %s 项",
+	DrainText: "权重逐步降为 0，然后实例下线。重启不影响该过程。", DrainOver: "权重下降时长（秒）", DrainWait: "下线前等待（秒）",
 	DrainBad: "请输入 0 到 604,800 秒（7 天）之间的整数。",
 	Draining: "正在优雅下线 %s。", DrainingUntil: "优雅下线中，%s后下线", DrainStop: "取消优雅下线", DrainStopped: "已取消优雅下线，权重已恢复。", DrainButton: "开始优雅下线",
 	RemovedAgo: "%s移除", InstanceUnknown: "该实例未注册，也没有事件记录。", NotRegistered: "未注册",
