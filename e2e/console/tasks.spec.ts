@@ -171,9 +171,9 @@ test("stop a failing canary", async ({ page }) => {
 
 test("drain a host", async ({ page }) => {
   const metadata = JSON.stringify(noHeartbeats);
-  for (const serviceName of ["search", "mail"]) {
+  for (const [serviceName, port] of Object.entries({ mail: "8080", search: "8081" })) {
     for (const ip of ["127.0.9.1", "127.0.9.2"]) {
-      const body = new URLSearchParams({ namespaceId: "prod", serviceName, ip, port: "8080", metadata });
+      const body = new URLSearchParams({ namespaceId: "prod", serviceName, ip, port, metadata });
       expect(await (await fetch(`${server.url}/nacos/v1/ns/instance`, { method: "POST", body })).text()).toBe("ok");
     }
   }
