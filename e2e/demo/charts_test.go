@@ -91,8 +91,13 @@ func checkCharts(t *testing.T, server string) {
 	}
 	const clients = "cluster_processes"
 	before := peak(nodes, clients, restarts[0]-2*minuteMs, restarts[0]-minuteMs)
-	if after := peak(nodes, clients, restarts[0], restarts[0]+5*minuteMs); after > before {
-		t.Errorf("the restart of the leader raises the clients from %v to %v, want no client to count twice", before, after)
+	// A sample can catch a client between two nodes. The old connections of the restarted node would count in all later samples.
+	lowest := math.Inf(1)
+	for ms := restarts[0] + 2*minuteMs; ms < restarts[0]+20*minuteMs; ms += minuteMs {
+		lowest = min(lowest, peak(nodes, clients, ms, ms+minuteMs))
+	}
+	if lowest != before {
+		t.Errorf("the restart of the leader changes the clients from %v to at least %v, want the same number", before, lowest)
 	}
 	if got := peak(nodes, "failing", restarts[0], restarts[0]+25*minuteMs); got != 0 {
 		t.Errorf("%v instances fail after the restart of the leader, want 0", got)
