@@ -170,8 +170,8 @@ var leftBehind = finding.Kind{
 	},
 }
 
-// shareLeftBehind gives all nodes' findings about a rival the text of leftBehind if one node has it. Only the node on which the
-// cluster was recovered knows the cluster's former ID.
+// shareLeftBehind copies the advice of leftBehind from one node's finding to the other nodes' findings about the same rival. Only
+// the node on which the cluster was recovered knows the cluster's former ID, and can give that advice.
 func shareLeftBehind(list []finding.Finding) {
 	for _, known := range list {
 		if known.EN.Fix != leftBehind.EN.Fix {

@@ -28,7 +28,7 @@ test("the overview is live, and keeps what the browser has opened", async ({ pag
   await expect(page.getByRole("region", { name: "Recent", exact: true })).toContainText("another.yaml");
 });
 
-test("the lanes share a crosshair, and their range stands in the address", async ({ page }) => {
+test("the lanes share a crosshair, and the URL has their range", async ({ page }) => {
   await page.goto("/console/cluster");
   await expect(page.locator("figure.lane svg")).toHaveCount(11); // a single node has no network latency
   await expect(page.locator("[data-name=rss] .chart-figure")).toContainText("MiB");

@@ -197,7 +197,7 @@ func CountInstances(lists ...[]*AppInstance) InstanceCounts {
 	isCounted := make(map[name]bool)
 	for _, list := range lists {
 		for _, i := range list {
-			if len(lists) > 1 && len(i.Services) > 1 { // only then can another list have it
+			if len(lists) > 1 && len(i.Services) > 1 { // an instance with one service is in only one list
 				first := name{i.Services[0].Key, i.Services[0].Of()}
 				if isCounted[first] {
 					continue

@@ -30,7 +30,7 @@ func (i *AppInstance) MayWork() bool {
 // have different states, these are the ones that aren't online. An online service is an exception if it lacks the usual weight.
 func (i *AppInstance) Exceptions() (list []*Registration) {
 	isUniform := i.CountIn(i.State) == len(i.Services)
-	// Without an online service, the instance's own state describes those that have it, unless that is a failure.
+	// If no service is online and none is failing, the services that have the instance's state are not exceptions.
 	describesItself := i.CountIn(InstanceOnline) == 0 && i.State != InstanceFailing
 	weight := i.usualWeight()
 	for n := range i.Services {

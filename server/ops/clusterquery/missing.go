@@ -8,7 +8,7 @@ import (
 )
 
 // MissingNode is a node that did not respond, and the reason. Each count or list of clients is returned with its missing nodes.
-// If there are any, the count is only a lower bound, and whoever shows it must name them.
+// If there are any, the count is only a lower bound, and callers must name the missing nodes beside it.
 type MissingNode struct {
 	Member
 	Why string `json:"why"`
