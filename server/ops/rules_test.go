@@ -207,6 +207,7 @@ func TestOnlyAdministratorsWeakenProtectedRules(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
+	r.saveRule(rule) // the last row may have widened it to other protected namespaces
 	r.d.Auth = false
 	if _, err := r.Rules.Delete(ctx, r.CallerOf(nil, Origin{}), "r", nil); fault.KindOf(err) != fault.Denied {
 		t.Errorf("anonymous: %v", err)
