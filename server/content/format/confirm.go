@@ -62,6 +62,9 @@ func flattenTree(t Type, content []byte) (*flatContent, error) {
 		lists: make(map[address][]property), keys: make(map[string][]address),
 	}
 	for i, v := range d.Values {
+		if v.Kind == List {
+			c.add(address{i + 1, ""}, v)
+		}
 		for _, m := range v.Members {
 			c.add(address{i + 1, c.name(m.Name)}, m.Value)
 		}

@@ -110,10 +110,11 @@ func ReadFieldsAsFormat6(t Type, content []byte) (*Fields, error) {
 }
 
 // Fields lists the keys that can be copied to another content. The keys that restrict a document to a profile are left out, and the keys of
-// a content with only one document get no profile. It returns an Invalid fault if the content is a list or a single value, and a Limited
-// fault if it exceeds MostPairs, MostDepth or MostFlattened.
+// a content with only one document get no profile. A content that is one list has one field; see Fields.TopList. It returns an Invalid
+// fault if any other document has no keys, and a Limited fault if the content exceeds MostPairs, MostDepth or MostFlattened.
 func (o *Outline) Fields() (*Fields, error) {
-	if slices.ContainsFunc(o.documents, func(d *entry) bool { return d.kind != Object && d.kind != Null }) {
+	isList := len(o.documents) == 1 && o.documents[0].kind == List
+	if !isList && slices.ContainsFunc(o.documents, func(d *entry) bool { return d.kind != Object && d.kind != Null }) {
 		return nil, fault.New(fault.Invalid, "the content has no keys at its top")
 	}
 	return o.fields(false)

@@ -527,16 +527,29 @@ func (f *Field) hasItemEntries() bool {
 // itemLines returns the lines of an item with the comments above it. They start with a line break.
 func (f *Field) itemLines(i int, indent string) string {
 	from, to := f.itemRange(i)
-	return reindent(f.in.text[from:to], f.in.indent(f.entry.children[i]), indent)
+	text := f.in.text[from:to]
+	if i == 0 && f.isTopList() {
+		text = slices.Concat([]byte("\n"), text)
+	}
+	return reindent(text, f.in.indent(f.entry.children[i]), indent)
 }
 
-// itemRange returns the offsets of the text that itemLines returns.
+// itemRange returns the offsets of the text that itemLines returns. The first item of a TopList has no line break before it.
 func (f *Field) itemRange(i int) (from, to int) {
 	item := f.entry.children[i]
-	start := f.entry.head
-	if i > 0 {
-		start = f.entry.children[i-1].to
-	}
 	end := f.in.endOfLine(cmp.Or(item.to, item.head))
+	start := f.entry.head
+	switch {
+	case i > 0:
+		start = f.entry.children[i-1].to
+	case f.isTopList():
+		return f.in.startOfComments(item), end
+	}
 	return min(f.in.endOfLine(start), end), end
+}
+
+// startOfComments returns the offset of the first comment line directly above an entry, or else of the entry's own line.
+func (o *Outline) startOfComments(e *entry) int {
+	line := o.line(e.start) - len(o.commentsAbove(e))
+	return o.startOfLine(o.lineStarts()[line-1])
 }

@@ -43,6 +43,17 @@ func (f *Field) Labels() (labels []string) {
 	return labels
 }
 
+// TopList returns the only field of a content that is a list, such as a JSON array of routes. Its key is empty. TopList returns nil for
+// other contents, and if fs is nil.
+func (fs *Fields) TopList() *Field {
+	if fs == nil || len(fs.All) != 1 || !fs.All[0].isTopList() {
+		return nil
+	}
+	return fs.All[0]
+}
+
+func (f *Field) isTopList() bool { return f.Kind == List && f.entry != nil && f.entry.parent == nil }
+
 // namedItems is a faster Items, which sets neither Text nor Value.
 func (f *Field) namedItems() (items []Item) {
 	if f == nil {
@@ -179,6 +190,12 @@ func (f *Field) Item() (list *Field, label string) {
 // NamesItem reports whether a field of ByItems is the key "id" or "name" from which its item has its label.
 func (f *Field) NamesItem() bool {
 	return f.of.open.nameKeys[address{f.document, f.Name()}]
+}
+
+// SortsItem reports whether a field of ByItems is the key "order" of its item, by which a gateway sorts its routes.
+func (f *Field) SortsItem() bool {
+	list, _ := f.Item()
+	return list != nil && len(f.path) == len(list.path)+2 && strings.EqualFold(f.path[len(f.path)-1].name, "order")
 }
 
 // OpenList returns the list with the given Field.ID that ByItems has replaced in fs, as one value. It returns nil if there is none.

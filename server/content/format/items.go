@@ -109,19 +109,20 @@ type Insertion struct {
 
 // Insertions finds the items that the list `source` has gained since its earlier version `base`, and returns where to insert them into the
 // list `target`. Items that the target already has are skipped. ok is false if the source has changed in any other way, if the target has a
-// different item with the same Name, or if an item's position in the target is uncertain.
+// different item with the same Name or an item of its own with the same Type, or if an item's position in the target is uncertain.
 func Insertions(base, source, target []Item) (all []Insertion, ok bool) {
 	added, ok := AddedItems(base, source)
 	if !ok {
 		return nil, false
 	}
 	from, into := indexItems(source), indexItems(target)
+	ownTypes := into.typesBeyond(from)
 	var missing []int
 	for _, i := range added {
 		item := source[i]
 		switch copies := len(into.byValue[item.Value]); {
 		case copies >= len(from.byValue[item.Value]):
-		case copies > 0, len(into.byName[item.Name]) > 0:
+		case copies > 0, len(into.byName[item.Name]) > 0, ownTypes[item.Type()]:
 			return nil, false
 		default:
 			missing = append(missing, i)
@@ -159,6 +160,17 @@ func indexItems(items []Item) itemIndex {
 		}
 	}
 	return x
+}
+
+// typesBeyond returns the Type of each item of x that the other list lacks.
+func (x itemIndex) typesBeyond(other itemIndex) nameSet {
+	types := make(nameSet)
+	for _, item := range x.items {
+		if item.Type() != "" && other.byValue[item.Value] == nil {
+			types[item.Type()] = true
+		}
+	}
+	return types
 }
 
 // counterpart returns the position in x of the item that has the same value or name as item i of the source list. It returns -1 if there is

@@ -85,20 +85,24 @@ func (in *inserter) patch(copyText bool) (p patch) {
 	return p
 }
 
-func (in *inserter) blockItems(at int, added []int, copyText bool) (p patch) {
+func (in *inserter) blockItems(at int, added []int, copyText bool) patch {
 	list := in.own.entry
 	indent, end := in.indent(list.children[0]), list.head
 	if at > 0 {
 		end = list.children[at-1].to
 	}
+	var lines strings.Builder
 	for _, i := range added {
 		text := "\n" + indent + "- " + in.inlineText(i, indent, copyText)
 		if copyText && in.from.in.isBlockList(in.from.entry) {
 			text = in.from.itemLines(i, indent)
 		}
-		p = append(p, insertAt(in.endOfLine(end), text))
+		lines.WriteString(text)
 	}
-	return p
+	if at == 0 && in.own.isTopList() {
+		return patch{insertAt(in.startOfComments(list.children[0]), strings.TrimLeft(lines.String(), "\n")+"\n")}
+	}
+	return patch{insertAt(in.endOfLine(end), lines.String())}
 }
 
 // inlineText returns the text of the source's item i in a form that is valid in an inline list, such as [a, b].
@@ -116,8 +120,11 @@ func (in *inserter) inlineItems(at int, added []int, copyText bool) patch {
 	neighbor := items[max(at-1, 0)]
 	indent, separator := in.indentOfLine(neighbor), " "
 	ownLines := in.startsLine(neighbor.start)
-	if ownLines {
+	switch {
+	case ownLines:
 		separator = "\n" + indent
+	case in.typ == JSON && bytes.Contains(in.text[neighbor.start:neighbor.to], []byte(`":"`)): // minified
+		separator = ""
 	}
 	texts := make([]string, len(added))
 	for n, i := range added {
@@ -159,8 +166,7 @@ func (item Item) lines() (from, to int) {
 	for first.parent.parent != nil {
 		first = first.parent
 	}
-	line := o.line(first.start) - len(o.commentsAbove(first))
-	return o.startOfLine(o.lineStarts()[line-1]), o.endOfLine(item.leaves[len(item.leaves)-1].entry.to)
+	return o.startOfComments(first), o.endOfLine(item.leaves[len(item.leaves)-1].entry.to)
 }
 
 // properties returns the patch that inserts list items into a properties file, and renumbers the items that follow them.

@@ -2,6 +2,7 @@ package format
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 )
@@ -40,7 +41,7 @@ func (r *rearranger) patch() (p patch) {
 	case r.typ == Properties:
 		put, remove = r.putProperties, r.removeLines
 	case r.own.isBlockList():
-		put, remove = r.putBlockItem, r.removeBlockItem
+		return r.blockList()
 	case r.own.hasItemEntries():
 		put, remove = r.putInlineItem, r.removeInlineItem
 	case r.typ == TOML && r.own.entry == nil:
@@ -71,17 +72,19 @@ func (r *rearranger) removeLines(item int) patch {
 	return patch{r.wholeLines(r.target[item].lines())}
 }
 
-func (r *rearranger) putBlockItem(place, item, _ int) patch {
-	if place == item {
-		return nil
+// blockList writes the items of a YAML list with dashes in their new order.
+func (r *rearranger) blockList() patch {
+	var lines strings.Builder
+	for _, item := range r.order {
+		lines.WriteString(r.own.itemLines(item, r.indent(r.own.entry.children[0])))
 	}
-	from, to := r.own.itemRange(place)
-	return patch{{from, to, r.own.itemLines(item, r.indent(r.own.entry.children[0]))}}
-}
-
-func (r *rearranger) removeBlockItem(item int) patch {
-	from, to := r.own.itemRange(item)
-	return patch{{from, to, ""}}
+	text := lines.String()
+	if r.own.isTopList() {
+		text = strings.TrimLeft(text, "\n")
+	}
+	from, _ := r.own.itemRange(0)
+	_, to := r.own.itemRange(len(r.target) - 1)
+	return patch{{from, to, text}}
 }
 
 func (r *rearranger) putInlineItem(place, item, _ int) patch {

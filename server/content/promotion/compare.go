@@ -2,7 +2,6 @@ package promotion
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -72,7 +71,7 @@ func newComparison(source, target side, lists listSet) *comparison {
 func Compare(source, target *File) (list []Difference) {
 	sourceFields := fieldsOf(source.Type, source.text())
 	targetFields := fieldsOf(target.Type, target.text())
-	if sourceFields == nil || targetFields == nil || source.Type != target.Type {
+	if source.Type != target.Type || !haveKeys(sourceFields, targetFields) {
 		return compareLines(source, target)
 	}
 	c := newComparison(newSide(source, sourceFields.Like(targetFields)), newSide(target, targetFields.Like(sourceFields)), nil)
@@ -85,10 +84,13 @@ func Compare(source, target *File) (list []Difference) {
 		byItems := newComparison(c.source.byItems(lists), c.target.byItems(lists), lists)
 		if byItems.hasOpened(lists) {
 			c, keys = byItems, byItems.keys()
-			linkToLists(keys, whole)
+			linkToLists(keys, withContent(whole, sourceFields.TopList(), source, target))
 		}
 	}
 	c.addItemMarks(keys)
+	if len(keys) == 1 && c.source.fields.TopList() != nil { // The list couldn't be read by its items.
+		return topListByLines(keys[0], source, target)
+	}
 	for _, k := range keys {
 		list = append(list, k.Difference)
 	}
@@ -325,9 +327,6 @@ func (k *key) mergeList(v verdict, id string) verdict {
 	return v
 }
 
-// shortcut matches the JSON of a text such as StripPrefix=1, which is Spring's short form of an item with that "name".
-var shortcut = regexp.MustCompile(`^"(\w+) *=`)
-
 // removedItems returns the texts of the items of `before` that `after` lacks. An item whose "id" or "name" still occurs counts as edited,
 // not as removed. In a list inside a named item, so does a text that starts with the same name, as the predicate Path=/orders/** of a route does.
 func removedItems(before, after []format.Item, isInItem bool) (texts []string) {
@@ -335,8 +334,8 @@ func removedItems(before, after []format.Item, isInItem bool) (texts []string) {
 		if item.Name != "" {
 			return [2]string{item.Name, ""}
 		}
-		if match := shortcut.FindStringSubmatch(item.Text); isInItem && match != nil {
-			return [2]string{match[1], ""}
+		if isInItem && item.Type() != "" {
+			return [2]string{item.Type(), ""}
 		}
 		return [2]string{"", item.Value}
 	}
@@ -444,7 +443,7 @@ func New(source *File) (list []Difference) {
 	}
 	edits := source.unitsOf(versions)
 	fields := fieldsOf(source.Type, source.text())
-	if fields == nil || len(fields.All) == 0 {
+	if fields == nil || len(fields.All) == 0 || fields.TopList() != nil {
 		d := wholeDifference(source, &File{Versions: []Version{{}}}, source.text())
 		d.Target, d.partOf = Value{}, edits
 		d.firstChangeMs = source.Versions[0].AtMs

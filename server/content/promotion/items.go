@@ -56,13 +56,18 @@ func (d *Difference) HasFixedValue() bool {
 	return d.item.role != editsKey && d.item.role != fillsNewItem
 }
 
-// isNamedList reports whether a key is a list whose items have unique, visible names in both files.
+// isNamedList reports whether a key is a list whose items have unique, visible names in both files, and the same name means the
+// same item.
 func isNamedList(a format.Aligned) bool {
 	isNamed := func(f *format.Field) bool {
 		labels := f.Labels()
 		return labels != nil && f.ID == a.ID && !slices.ContainsFunc(labels, isHidden)
 	}
-	return isNamed(a.A) && isNamed(a.B)
+	return isNamed(a.A) && isNamed(a.B) && !format.HasNamesakes(a.A, a.B, plain)
+}
+
+func hasNamedItem(list *format.Field) bool {
+	return slices.ContainsFunc(list.Items(plain), func(item format.Item) bool { return item.Name != "" })
 }
 
 // namedLists returns the lists to compare item by item. `whole` has the differences with each list as one value. A list stays one value
@@ -156,6 +161,7 @@ func (c *comparison) addItemChanges(keys []*key) []*key {
 		default:
 		}
 	}
+	c.askAboutSortKeys(keys)
 	return append(keys, orders...)
 }
 
@@ -201,9 +207,13 @@ func linkToLists(keys []*key, whole map[string]*key) {
 func (d *Difference) ownMarks() []string { return append([]string{d.SourceMark}, d.FormerMarks...) }
 
 // marksOfEdits returns a digest, in the form of Difference.SourceMark, for each value that the source has had.
-func (p *past) marksOfEdits(id string) (marks []string) {
-	for _, s := range p.edits {
-		marks = append(marks, digest(id, s.value))
+func (k *key) marksOfEdits(id string) (marks []string) {
+	for _, s := range k.edits {
+		if k.ID == "" {
+			marks = append(marks, contentMark(s.Version))
+		} else {
+			marks = append(marks, digest(id, s.value))
+		}
 	}
 	return marks
 }
@@ -211,11 +221,10 @@ func (p *past) marksOfEdits(id string) (marks []string) {
 // addItemMarks handles the lists that are one value, although some of their items have names. Their keys may have been kept while all
 // items had one, so the marks of these keys become MergedMarks of the list.
 func (c *comparison) addItemMarks(keys []*key) {
-	hasName := func(item format.Item) bool { return item.Name != "" }
 	byList := make(map[string]*key)
 	opened := make(listSet)
 	for _, k := range keys {
-		if k.Source.List && k.Target.List && slices.ContainsFunc(k.sourceField.Items(plain), hasName) {
+		if k.Source.List && k.Target.List && hasNamedItem(k.sourceField) {
 			byList[k.sourceField.ID], opened[k.sourceField.ID] = k, true
 			for _, s := range k.edits {
 				k.MergedMarks = append(k.MergedMarks, orderMark(k.sourceField.ID, s.field))

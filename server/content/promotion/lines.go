@@ -185,7 +185,7 @@ func (l *lines) difference(state State, since int, merged []byte) Difference {
 	d := wholeDifference(l.source, l.target, merged)
 	d.State, d.Changes = state, l.edits.after(l.sourceSteps[since])
 	for i := since + 1; i < len(l.sourceSteps)-1; i++ {
-		d.MergedMarks = append(d.MergedMarks, digest(string(mask.Plain(l.sourceSteps[i].Text))))
+		d.MergedMarks = append(d.MergedMarks, contentMark(l.sourceSteps[i].Version))
 	}
 	return d
 }

@@ -121,6 +121,26 @@ func (p *listPair) movesAreCertain() bool {
 	return !landsBesideOwn
 }
 
+// askAboutSortKeys handles the key "order", which moves a route without changing its position in the list. The move is uncertain if
+// the target has items of its own, or its own "order" for another item.
+func (c *comparison) askAboutSortKeys(keys []*key) {
+	sortKeys := slices.DeleteFunc(slices.Clone(keys), func(k *key) bool { return !either(k.sourceField, k.targetField).SortsItem() })
+	hasOwn := make(map[string]bool)
+	for id, pair := range c.lists {
+		hasOwn[id] = len(pair.target.among(pair.source)) < len(pair.target.all)
+	}
+	for _, k := range sortKeys {
+		if k.item.role == editsKey && !k.IsOpen() {
+			hasOwn[k.item.list()] = true
+		}
+	}
+	for _, k := range sortKeys {
+		if k.IsOpen() && hasOwn[k.item.list()] {
+			k.Ask(Order)
+		}
+	}
+}
+
 // orderKeys returns a key for each list whose shared items have another order in the target.
 func (c *comparison) orderKeys() (keys []*key) {
 	for _, id := range slices.Sorted(maps.Keys(c.lists)) {

@@ -63,6 +63,7 @@ const (
 	Moved      Caution = "moved"     // the key was renamed, and the target's value would move to the new name
 	Reversal   Caution = "reversal"  // the source has gone back to an earlier value
 	// Order means that the target has own items where the source has added or moved one, or has its neighbors in another order.
+	// A change of an item's key "order" counts as a move.
 	Order Caution = "order"
 	// Blocked means that the target has a value where the source has a section, or the reverse.
 	Blocked Caution = "blocked"
@@ -279,7 +280,7 @@ type Cell struct {
 // Cells returns the keys of a file. ok is false if it has none, or is invalid.
 func Cells(f *File) (cells []Cell, ok bool) {
 	fields := fieldsOf(f.Type, f.text())
-	if fields == nil {
+	if fields == nil || fields.TopList() != nil {
 		return nil, false
 	}
 	f, versions := f.parse(fields)

@@ -27,7 +27,8 @@ func (s *stageComparison) withNamedLists(p ops.FilePair, all []promotion.Differe
 			if !named.Is(key) {
 				return false
 			}
-			isTaken = isTaken || n.decision() == Take
+			// A list that is the whole content has no key of its own, and including its file must not replace the target's items.
+			isTaken = isTaken || n.decision() == Take && (list.ID != "" || n.Overwrite)
 		}
 		return isTaken
 	})
