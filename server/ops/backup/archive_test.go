@@ -160,6 +160,40 @@ func TestArchiveRoundTrip(t *testing.T) {
 	})
 }
 
+func TestStoredRowsKeepAllFields(t *testing.T) {
+	file, err := newScratch(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.file.Close()
+	rapid.Check(t, func(rt *rapid.T) {
+		stored := storedRows{file: file}
+		var want, got []journal.Change
+		for range rapid.IntRange(1, 8).Draw(rt, "rows") {
+			c := drawRow(rt)
+			want = append(want, c)
+			if err := stored.add(c, nil); err != nil {
+				rt.Fatal(err)
+			}
+			if rapid.Bool().Draw(rt, "ends a batch") && stored.flush() != nil {
+				rt.Fatal("can't store a batch")
+			}
+		}
+		err := errors.Join(stored.flush(), stored.each(func(number, _ int, c journal.Change) error {
+			if got = append(got, c); number != len(got) {
+				return fmt.Errorf("got the number %d, want %d", number, len(got))
+			}
+			return nil
+		}))
+		if err != nil {
+			rt.Fatal(err)
+		}
+		if diff := cmp.Diff(want, got, cmp.Comparer(bytes.Equal), cmp.AllowUnexported(auth.User{})); diff != "" {
+			rt.Fatalf("rows (-want +got):\n%s", diff)
+		}
+	})
+}
+
 func TestDigestIgnoresIDAndRevision(t *testing.T) {
 	entry := func(change func(*config.Entry)) Digest {
 		e := &config.Entry{Key: config.Key{Namespace: "n", Group: "g", DataID: "d"}, Content: []byte("x"), MD5: config.MD5([]byte("x")), ModifiedMs: 1234}

@@ -127,11 +127,6 @@ func (w *Writer) Add(c journal.Change) error {
 	if row == nil {
 		return w.err
 	}
-	return w.addLine(kind, row, c)
-}
-
-// addLine writes the row of a change, which may already be encoded.
-func (w *Writer) addLine(kind Kind, row any, c journal.Change) error {
 	w.line(struct {
 		Kind Kind `json:"kind"`
 		Row  any  `json:"row"`
@@ -233,8 +228,8 @@ func (a *Reader) Next() (Line, journal.Change, error) {
 	if err != nil {
 		return Line{}, nil, err
 	}
-	if row, c := decodeHistoryLine(text); c != nil {
-		return a.accept(text, Line{History, row}, c)
+	if line, c := decodeTextLine(text); c != nil {
+		return a.accept(text, line, c)
 	}
 	var line struct {
 		trailer
@@ -265,22 +260,6 @@ func (a *Reader) Next() (Line, journal.Change, error) {
 func (a *Reader) isRestIntact() bool {
 	_, err := io.Copy(io.Discard, a.in)
 	return err == nil
-}
-
-// decodeHistoryLine decodes the usual line of a large archive, a history row with text, in one pass instead of three.
-// It returns nil for any other line.
-func decodeHistoryLine(text []byte) ([]byte, journal.Change) {
-	text, begins := bytes.CutPrefix(text, []byte(`{"kind":"history","row":`))
-	text, ends := bytes.CutSuffix(text, []byte("}\n"))
-	var row struct {
-		historyRow
-		Text *string `json:"content"`
-	}
-	if !begins || !ends || strict(text, &row) != nil || row.Text == nil {
-		return nil, nil
-	}
-	row.Content = blob(*row.Text)
-	return text, row.change()
 }
 
 // accept adds a decoded line to the checksums.

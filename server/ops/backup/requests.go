@@ -3,9 +3,7 @@ package backup
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"slices"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -75,16 +73,7 @@ func (r *restore) eachRow(do func(journal.Change) error) error {
 	if !r.upload.unpacked.hasRequests {
 		return nil
 	}
-	in, err := r.upload.unpacked.open()
-	for err == nil {
-		var c journal.Change
-		if _, c, err = in.Next(); errors.Is(err, io.EOF) {
-			return nil
-		} else if err == nil {
-			err = do(c)
-		}
-	}
-	return err
+	return r.upload.unpacked.rest.each(func(_, _ int, c journal.Change) error { return do(c) })
 }
 
 // planRequests completes r.requests.

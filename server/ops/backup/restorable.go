@@ -1,9 +1,8 @@
 package backup
 
 import (
-	"errors"
 	"fmt"
-	"io"
+	"maps"
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -51,34 +50,14 @@ func reasonOf(err error) string {
 	return fault.TextOf(err)
 }
 
-// findSkipped finds the rows that a later one with the same name replaces. A stored archive can have both if a table of
-// Nacos had both, and its server served the later one. It also finds the canaries of rollouts.
-func (r *restore) findSkipped() error {
-	in, err := r.upload.unpacked.open()
-	if err != nil {
-		return err
-	}
-	r.skipped = make(map[int64]bool)
-	last := make(map[rowID]int64)
-	for {
-		line, c, err := in.Next()
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		if r.leavesOut(c) {
-			r.skipped[in.Counts().Total()] = true
-			r.leftOut = append(r.leftOut, newStep(c).id.key)
-		}
-		switch line.Kind {
-		case Configs, Grays, Limits, Namespaces:
-			id := newStep(c).id
-			if earlier, twice := last[id]; twice {
-				r.skipped[earlier] = true
-			}
-			last[id] = in.Counts().Total()
+// findSkipped finds the rows that a later one replaces, and the canaries of rollouts.
+func (r *restore) findSkipped() {
+	u := r.upload.unpacked
+	r.skipped = maps.Clone(u.superseded)
+	for _, c := range u.canaries {
+		if r.leavesOut(&c.gray) {
+			r.skipped[c.number] = true
+			r.leftOut = append(r.leftOut, c.gray.Key)
 		}
 	}
 }

@@ -3,8 +3,6 @@ package backup
 import (
 	"cmp"
 	"context"
-	"errors"
-	"io"
 	"slices"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -49,7 +47,7 @@ type restore struct {
 	// requests are the backup's requests, without their contents. steps doesn't have them.
 	requests []*step
 	// skipped has the numbers of the rows to skip, and leftOut the keys of those that are canaries of rollouts; see findSkipped.
-	skipped map[int64]bool
+	skipped map[int]bool
 	leftOut []config.Key
 	// names has the namespaces that the backup has rows of, with their names. A name is "" if the backup doesn't create the namespace.
 	names map[string]string
@@ -102,9 +100,9 @@ func (s *Service) Restore(ctx context.Context, ticket, ip string, o RestoreOptio
 	if err := r.unpack(); err != nil {
 		return nil, err
 	}
-	if err := r.findSkipped(); err != nil {
-		return nil, err
-	}
+	u := r.upload.unpacked
+	r.report.MadeMs, r.report.Revision, r.report.Stale = u.header.MadeMs, u.revision, u.header.Stale
+	r.findSkipped()
 	if o.Namespace != "" {
 		if r.report.Namespace, err = r.findNamespace(o.Namespace); err != nil {
 			return nil, err
@@ -146,33 +144,33 @@ func (r *restore) covers(s *step) bool {
 
 // scan reads the backup and calls do for each batch of the rows to restore, except for the history and the requests.
 func (r *restore) scan(phase string, do func([]*step) error) error {
-	in, err := r.upload.unpacked.open()
+	u := r.upload.unpacked
+	var list []*step
+	listSize := 0
+	flush := func(done int) error {
+		if err := r.advance(phase, done, u.rows); err != nil {
+			return err
+		}
+		batch := list
+		list, listSize = nil, 0
+		return do(batch)
+	}
+	err := u.rest.each(func(number, size int, c journal.Change) error {
+		if listSize > commandBytes {
+			if err := flush(number); err != nil {
+				return err
+			}
+		}
+		if s := newStep(c); r.covers(s) && s.Kind != Requests && !r.skipped[number] {
+			list = append(list, s)
+			listSize += size
+		}
+		return nil
+	})
 	if err != nil {
 		return err
 	}
-	var list []*step
-	for size := 0; ; {
-		line, c, err := in.Next()
-		end := errors.Is(err, io.EOF)
-		if err != nil && !end {
-			return err
-		}
-		if end || size > commandBytes {
-			if err := r.advance(phase, int(in.Counts().Total()), r.upload.unpacked.rows); err != nil {
-				return err
-			}
-			if err := do(list); err != nil || end {
-				r.report.MadeMs, r.report.Revision = in.Header.MadeMs, in.Revision
-				r.report.Stale = in.Header.Stale
-				return err
-			}
-			list, size = nil, 0
-		}
-		if s := newStep(c); r.covers(s) && s.Kind != Requests && !r.skipped[in.Counts().Total()] {
-			list = append(list, s)
-			size += len(line.Row)
-		}
-	}
+	return flush(u.rest.count)
 }
 
 // existing returns the server's row with the name of s, nil if there is none.

@@ -76,10 +76,9 @@ func isRolloutStep(h *config.History) bool {
 	return strings.HasPrefix(comment, "Rollout widened to ") || strings.HasPrefix(comment, "Rollout continued at ")
 }
 
-// leavesOut reports whether a row of the backup is the canary of a rollout, according to the server or the backup's history.
-func (r *restore) leavesOut(c journal.Change) bool {
-	g, ok := c.(config.GrayChange)
-	return ok && (r.upload.unpacked.rolloutSteps[version{g.After.Key, g.After.Revision}] || r.isOfRollout(c))
+// leavesOut reports whether a canary of the backup is that of a rollout, according to the server or the backup's history.
+func (r *restore) leavesOut(g *config.Gray) bool {
+	return r.upload.unpacked.rolloutSteps[version{g.Key, g.Revision}] || r.isOfRollout(config.GrayChange{After: g})
 }
 
 // reportLeftOut lists the canaries that the backup or the restore leaves out.

@@ -285,12 +285,7 @@ func Decode(k Kind, text []byte) (journal.Change, error) {
 func decodeClear(k Kind, text []byte) (journal.Change, error) {
 	switch k {
 	case Configs:
-		return read(text, func(r *configRow) journal.Change {
-			return config.EntryChange{After: &config.Entry{
-				Key: r.key(), Content: r.Content, MD5: r.MD5, Attributes: r.Attributes, SrcUser: r.SrcUser, SrcIP: r.SrcIP,
-				CreatedMs: r.CreatedMs, ModifiedMs: r.ModifiedMs, Revision: r.Revision,
-			}}
-		})
+		return read(text, (*configRow).change)
 	case Grays:
 		return read(text, func(r *grayRow) journal.Change {
 			return config.GrayChange{After: &config.Gray{
@@ -340,6 +335,13 @@ func decodeClear(k Kind, text []byte) (journal.Change, error) {
 		return c, err
 	}
 	return nil, fault.New(fault.Invalid, "the archive has rows of the kind %.40q, written by a newer version of Nacre; upgrade", k).WithCode(codeNewer)
+}
+
+func (r *configRow) change() journal.Change {
+	return config.EntryChange{After: &config.Entry{
+		Key: r.key(), Content: r.Content, MD5: r.MD5, Attributes: r.Attributes, SrcUser: r.SrcUser, SrcIP: r.SrcIP,
+		CreatedMs: r.CreatedMs, ModifiedMs: r.ModifiedMs, Revision: r.Revision,
+	}}
 }
 
 func (r *historyRow) change() journal.Change {

@@ -1,20 +1,19 @@
 package backup
 
 import (
-	"bufio"
 	"errors"
 	"io"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/rootkey"
 )
 
-// unpacked is a verified upload. Preview, restore and comparison all read the backup, of which nearly all can be
-// history, so that is decoded only once.
+// unpacked is a verified upload. Preview, restore and comparison all read the backup, but the archive is decoded only once.
 type unpacked struct {
-	// rest is an archive of all rows but the history.
-	rest blockStream
+	// rest has all rows but the history.
+	rest storedRows
 	// history is nil if only a namespace was asked for.
 	history *storedHistory
 	// rows is the number of rows in both.
@@ -28,11 +27,42 @@ type unpacked struct {
 	master string
 	// rolloutSteps has the canaries that rollouts have published according to the history.
 	rolloutSteps map[version]bool
+	// canaries has the canaries without their contents.
+	canaries []numberedCanary
+	// superseded has the numbers of the rows that a later one with the same name replaces. A stored archive can have both if a
+	// table of Nacos had both, and its server served the later one.
+	superseded map[int]bool
 }
 
-func (u *unpacked) open() (*Reader, error) {
-	rest := u.rest
-	return NewReader(&rest)
+// numberedCanary is a canary with the number of its row in unpacked.rest.
+type numberedCanary struct {
+	number int
+	gray   config.Gray
+}
+
+// note records what a restore must know about a row before it reads unpacked.rest. It follows the call that stores the row. `last` has
+// the number of the latest row with each name.
+func (u *unpacked) note(c journal.Change, last map[rowID]int) {
+	switch c := c.(type) {
+	case config.HistoryAdded:
+		if isRolloutStep(c.Row) {
+			u.rolloutSteps[version{c.Row.Key, c.Row.Revision}] = true
+		}
+		return
+	case UserRow:
+		u.userCreatedMs[c.After.Name] = c.After.CreatedMs
+	case config.GrayChange:
+		gray := *c.After
+		gray.Content = nil
+		u.canaries = append(u.canaries, numberedCanary{u.rest.count, gray})
+	}
+	switch id := newStep(c).id; id.kind {
+	case Configs, Grays, Limits, Namespaces:
+		if earlier, twice := last[id]; twice {
+			u.superseded[earlier] = true
+		}
+		last[id] = u.rest.count
+	}
 }
 
 // unpack verifies and unpacks the upload, unless an earlier request has.
@@ -46,13 +76,11 @@ func (r *restore) unpack() error {
 	if err != nil {
 		return err
 	}
-	u := &unpacked{rest: blockStream{scratch: archive.scratch}, rolloutSteps: make(map[version]bool)}
-	u.header, u.userCreatedMs = in.Header, make(map[string]int64)
-	buffer := bufio.NewWriterSize(&u.rest, 256<<10)
-	rest, err := NewWriter(buffer, in.Header)
-	if err != nil {
-		return err
+	u := &unpacked{
+		rest: storedRows{file: archive.scratch}, header: in.Header,
+		userCreatedMs: make(map[string]int64), rolloutSteps: make(map[version]bool), superseded: make(map[int]bool),
 	}
+	last := make(map[rowID]int)
 	history := &storedHistory{file: archive.scratch, slots: make(map[int64]int), expiredMs: in.Header.ExpiredMs}
 	run := r.newRun(r.ctx, ImportOptions{}, 0)
 	for n := 0; ; n++ {
@@ -78,31 +106,26 @@ func (r *restore) unpack() error {
 		if c, err = r.unseal(c); err != nil {
 			return fault.New(fault.Invalid, "nothing was changed: %s", reasonOf(err))
 		}
-		if user, ok := c.(UserRow); ok {
-			u.userCreatedMs[user.After.Name] = user.After.CreatedMs
-		}
-		if h, ok := c.(config.HistoryAdded); ok && isRolloutStep(h.Row) {
-			u.rolloutSteps[version{h.Row.Key, h.Row.Revision}] = true
-		}
 		switch {
 		case line.Kind == History && whole:
 			err = history.add(run, c.(config.HistoryAdded))
 		case line.Kind == History:
 		case sealed:
-			err = rest.Add(c)
+			err = u.rest.add(c, nil)
 		default:
-			err = rest.addLine(line.Kind, line.Row, c)
+			err = u.rest.add(c, line.Row)
 		}
 		if err != nil {
 			return err
 		}
+		u.note(c, last)
 	}
-	rest.Revision, u.revision = in.Revision, in.Revision
-	if err := errors.Join(rest.Close(), buffer.Flush(), history.flush()); err != nil {
+	u.revision = in.Revision
+	if err := errors.Join(u.rest.flush(), history.flush()); err != nil {
 		return err
 	}
 	u.hasRequests = in.Counts()[Requests].Rows > 0
-	u.rows = int(rest.counts.Total() + history.count.Rows)
+	u.rows = u.rest.count + int(history.count.Rows)
 	if whole {
 		u.history = history
 	}
