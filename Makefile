@@ -151,9 +151,11 @@ vulncheck: ## look for known vulnerabilities in dependencies; needs the internet
 
 ##@ Measure
 
-bench: ## run the Go benchmarks
-	scripts/setup.sh run
+bench: bench-features ## run bench-features, and then the Go benchmarks
 	go test -run '^$$' -bench . -benchmem ./...
+
+bench-features: build ## measure the server's CPU time for each page, API request and command; see e2e/bench/README.md
+	$(if $(EARLIER),earlier=$$(scripts/earlier.sh '$(EARLIER)') &&) go run ./e2e/bench/features $(if $(EARLIER),-earlier "$$earlier") $(ARGS)
 
 bench-peers: build ## compare bin/nacre with Nacos, r-nacos, etcd or an earlier build; see e2e/bench/README.md
 	$(if $(EARLIER),earlier=$$(scripts/earlier.sh '$(EARLIER)') &&) go run ./e2e/bench -start nacre=bin/nacre $(if $(EARLIER),-start earlier="$$earlier") $(if $(NACOS),-start nacos=$(NACOS)) $(if $(RNACOS),-start r-nacos=$(RNACOS)) $(if $(ETCD),-start etcd=$(ETCD)) -json /dev/null $(ARGS)

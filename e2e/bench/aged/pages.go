@@ -73,7 +73,7 @@ func textOf(res *http.Response, err error) (string, error) {
 	}
 	body, err := io.ReadAll(res.Body)
 	// The status 204 is no error: the console sends it when a self-refreshing part of a page hasn't changed.
-	if res.StatusCode != http.StatusOK && res.StatusCode != http.StatusNoContent {
+	if res.StatusCode/100 != 2 {
 		err = fmt.Errorf("%s: %s: %.200s", res.Request.URL, res.Status, body)
 	}
 	if res.StatusCode/100 == 4 {
@@ -83,10 +83,16 @@ func textOf(res *http.Response, err error) (string, error) {
 }
 
 // Get returns the body of a page.
-func (b *Browser) Get(address string) (string, error) {
-	req, err := http.NewRequest(http.MethodGet, b.base+address, nil)
+func (b *Browser) Get(address string) (string, error) { return b.Send(http.MethodGet, address, "", "") }
+
+// Send sends a request, follows its redirects, and returns the body of the response. A status other than success is an error.
+func (b *Browser) Send(method, address, contentType, body string) (string, error) {
+	req, err := http.NewRequest(method, b.base+address, strings.NewReader(body))
 	if err != nil {
 		return "", err
+	}
+	if contentType != "" {
+		req.Header.Set("Content-Type", contentType)
 	}
 	if strings.HasPrefix(address, "/nac") {
 		req.Header.Set("Authorization", "Bearer "+b.token)

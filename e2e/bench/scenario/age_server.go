@@ -11,7 +11,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/bench/aged"
@@ -19,10 +18,7 @@ import (
 	"github.com/nacre-server/nacre/e2e/bench/peer"
 	"github.com/nacre-server/nacre/e2e/bench/proc"
 	"github.com/nacre-server/nacre/e2e/process"
-	"github.com/nacre-server/nacre/internal/testutil/porttest"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/storage/dbtest"
-	"github.com/nacre-server/nacre/server/storage/postgrestest"
 )
 
 const agedUser, agedPassword = "nacos", "correct horse battery"
@@ -34,8 +30,7 @@ type agedServer struct {
 	dir      string
 	config   process.Config
 	trust    *tls.Config
-	database *exec.Cmd            // nil with embedded storage
-	postgres *postgrestest.Server // nil with other storage
+	database *peer.Database // nil with embedded storage
 	cleanups []func()
 }
 
@@ -71,30 +66,17 @@ func (e *Env) startAged() (_ *agedServer, err error) {
 
 func (s *agedServer) path(name string) string { return filepath.Join(s.dir, name) }
 
-func (s *agedServer) startDatabase() error {
-	const host = "127.0.0.1"
-	port, err := porttest.Free()
-	if err := errors.Join(err, os.Mkdir(s.path("db"), 0o700)); err != nil {
-		return err
-	}
-	storage, cache := settings.StorageMySQL, "--innodb-buffer-pool-size=1G"
+func (s *agedServer) startDatabase() (err error) {
+	storage := settings.StorageMySQL
 	if s.env.opts.Postgres {
-		storage, cache = settings.StoragePostgres, "--shared-buffers=1GB"
+		storage = settings.StoragePostgres
 	}
-	db, err := dbtest.Install(storage, s.path("db"), host, host, port, func(name string, args ...string) *exec.Cmd {
-		s.database = exec.Command(name, append(args, cache)...)
-		return s.database
-	})
-	if err != nil {
+	if s.database, err = peer.StartDatabase(s.env.ctx, storage, s.path("db")); err != nil {
 		return err
 	}
-	s.postgres, _ = db.(*postgrestest.Server)
-	s.cleanups = append(s.cleanups, func() { _ = db.Stop(syscall.SIGKILL) })
-	if err := db.Start(); err != nil {
-		return err
-	}
-	s.config.Env = append(s.config.Env, "NACRE_STORAGE="+storage, settings.Env(settings.DatabaseOf(storage).Setting)+"="+db.DSN(host, "nacre"))
-	return db.Make(s.env.ctx, "nacre")
+	s.cleanups = append(s.cleanups, s.database.Stop)
+	s.config.Env = append(s.config.Env, s.database.Env...)
+	return nil
 }
 
 func (s *agedServer) restart() (err error) {
@@ -125,19 +107,8 @@ func (s *agedServer) close() {
 // cpu returns the CPU time of the server and its database.
 func (s *agedServer) cpu() (time.Duration, error) {
 	own, err := proc.CPU(s.PID())
-	if err != nil || s.database == nil {
-		return own, err
-	}
-	if s.postgres == nil {
-		database, err := proc.CPU(s.database.Process.Pid)
-		return own + database, err
-	}
-	for _, pid := range s.postgres.Processes() { // one for each connection
-		used, _ := proc.CPU(pid) // it may have just ended
-		own += used
-	}
-	ended, err := proc.ReapedCPU(s.database.Process.Pid)
-	return own + ended, err
+	database, databaseErr := s.database.CPU()
+	return own + database, errors.Join(err, databaseErr)
 }
 
 // cpuOf returns the CPU time that the server and its database use during f.
