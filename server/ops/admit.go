@@ -75,10 +75,14 @@ func (o Configs) admit(ctx context.Context, by authority, want ...Change) (admit
 		return admitted{}, err
 	}
 	changes := make([]candidate, len(want))
+	var carrier Carrier
 	for i := range changes {
 		ch := &changes[i]
 		ch.Change = want[i]
 		ch.single = len(want) == 1 && by.mode != modeStore
+		if !by.caller.usesNacosAPI() { // those publishes get no warnings, so few of them are parsed at all
+			carrier.Attach(&ch.Change, nil)
+		}
 		if err := o.complete(ctx, &by, ch); err != nil {
 			return admitted{}, by.caller.refused(auth.OfConfig(ch.Key), err)
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/rollout"
@@ -51,6 +52,8 @@ type Change struct {
 	Summary string
 	// Digest stands in for Content in a plan, which then leaves out validation rules, quotas and approvals.
 	Digest *Digest
+	// Parsed, if set, has the contents that earlier steps have parsed for this change, and gets those of later steps; see Carrier.
+	Parsed *format.Contents
 
 	// Only this package can ask for the following.
 

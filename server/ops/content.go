@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -28,6 +29,8 @@ type stored struct {
 	text     []byte
 	md5      string
 	whole    bool // all of the text is secret
+	// parsed has the contents of the current job, nil for none; see Content.Using.
+	parsed *format.Contents
 }
 
 // Masked returns the text with placeholders for its secrets. It must not be modified.
@@ -58,7 +61,9 @@ func (c Content) version() mask.Version {
 	if c.v == nil {
 		return mask.Version{}
 	}
-	return mask.VersionOf(c.v.key, c.v.gray, c.v.revision, c.v.typ, c.v.text)
+	v := mask.VersionOf(c.v.key, c.v.gray, c.v.revision, c.v.typ, c.v.text)
+	v.Parsed = c.v.parsed
+	return v
 }
 
 // withText returns a Content of the same configuration with another text. That text isn't a stored version, so it has no revision or MD5.

@@ -191,6 +191,8 @@ func (o Configs) Preview(c Caller, from Content, ch Change) (before, after []byt
 			return nil, nil, err
 		}
 	}
+	parsed := ch.ParsedForStep()
+	from = from.Using(parsed)
 	if v := from.v; v != nil && !v.whole && mask.Has(ch.Content) {
 		ch.Content = v.secrets.Rules().MarkReplaced(from.editAgainst(ch.Content))
 	}
@@ -200,7 +202,7 @@ func (o Configs) Preview(c Caller, from Content, ch Change) (before, after []byt
 		masked.md5 = ""
 		from = Content{&masked}
 	}
-	to := o.AsContent(ch.Key, ch.Type, ch.Content)
+	to := o.AsContent(ch.Key, ch.Type, ch.Content).Using(parsed)
 	to.v.whole = to.v.whole || ch.IsSecret()
 	before, after = Lens{}.Pair(from, to)
 	return before, after, nil

@@ -23,7 +23,7 @@ func (c Content) settings() []format.Setting {
 	if c.v == nil || c.v.whole {
 		return nil
 	}
-	all, err := format.Settings(c.keyType(), c.Masked())
+	all, err := c.v.parsed.Of(c.keyType(), c.Masked()).Settings()
 	if err != nil {
 		return nil
 	}

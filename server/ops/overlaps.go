@@ -65,6 +65,9 @@ func (o Configs) Overlaps(ctx context.Context, c Caller, keys []config.Key) *Ove
 	return f
 }
 
+// HasSiblings reports whether an application uses k together with other files. Otherwise, Of finds nothing, and no content needs parsing.
+func (f *OverlapFinder) HasSiblings(k config.Key) bool { return len(f.siblings(k)) > 0 }
+
 // Of returns the overlaps of a change, given the settings before and after it. Those with changed keys come first.
 // `unread` is the number of files that were left out, because there are too many.
 func (f *OverlapFinder) Of(k config.Key, before, after []format.Setting) (list []Overlap, unread int) {
@@ -104,7 +107,7 @@ func (o Configs) warnOfOverlaps(ctx context.Context, c Caller, k config.Key, bef
 	ctx, cancel := context.WithTimeout(ctx, max(overlapTimeout, o.d.MinTimeout))
 	defer cancel()
 	finder := o.Overlaps(ctx, c, []config.Key{k})
-	if len(finder.siblings(k)) == 0 { // The application has no other files, so there is no need to parse this one.
+	if !finder.HasSiblings(k) {
 		return
 	}
 	list, _ := finder.Of(k, before.settings(), after.settings())

@@ -173,6 +173,7 @@ func (p *planner) all(ctx context.Context) (*Plan, []candidate, error) {
 	}
 	plan := &Plan{Rows: make([]Row, len(p.want))}
 	var complete []candidate
+	var carrier Carrier
 	if !p.by.previews() && !p.Each {
 		complete = make([]candidate, len(p.want))
 	}
@@ -183,6 +184,9 @@ func (p *planner) all(ctx context.Context) (*Plan, []candidate, error) {
 				continue
 			}
 			ch := candidate{Change: p.want[i]}
+			if complete != nil {
+				carrier.Attach(&ch.Change, nil)
+			}
 			if err := p.row(ctx, &ch, &plan.Rows[i]); err != nil {
 				return nil, nil, err
 			}
@@ -212,6 +216,9 @@ func (p *planner) writes(r *Row) bool {
 // row plans one change and completes it. An error means that its result is unknown.
 func (p *planner) row(ctx context.Context, ch *candidate, r *Row) error {
 	*r = Row{Key: ch.Key}
+	carried := ch.Parsed
+	ch.Parsed = ch.ParsedForStep()
+	defer func() { ch.Parsed = carried }()
 	if err := p.decide(ctx, ch, r); err != nil {
 		f := permanent(err)
 		if f == nil {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/content/format"
-	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
@@ -28,30 +27,38 @@ func removedKeys(before, after Content) (keys []string) {
 	if before.v == nil || before.IsSecret() || after.IsSecret() {
 		return nil
 	}
-	old, err := format.Settings(before.keyType(), mask.Plain(before.Masked()))
+	old, err := before.plain().Settings()
 	if err != nil || len(old) == 0 {
 		return nil
 	}
 	var now []format.Setting
-	if text := after.Masked(); len(bytes.TrimSpace(text)) > 0 {
-		now, err = format.Settings(after.keyType(), mask.Plain(text))
+	if len(bytes.TrimSpace(after.clear())) > 0 {
+		now, err = after.plain().Settings()
 	}
 	if err != nil {
 		return nil
 	}
 	seen := make(map[string]bool, len(now))
 	for _, s := range now {
-		seen[listIndex.ReplaceAllString(s.Name, "")] = true
+		seen[withoutIndexes(s.Name)] = true
 	}
 	for _, s := range old {
-		name := listIndex.ReplaceAllString(s.Name, "")
+		name := withoutIndexes(s.Name)
 		hasValue := !slices.Contains([]string{"", "{}", "[]"}, s.Value)
 		if hasValue && !seen[name] {
 			seen[name] = true
-			keys = append(keys, listIndex.ReplaceAllString(laterDocument.ReplaceAllString(s.Key, ""), ""))
+			keys = append(keys, withoutIndexes(laterDocument.ReplaceAllString(s.Key, "")))
 		}
 	}
 	return keys
+}
+
+// withoutIndexes returns the key of the list that has a value, such as hosts for hosts[0].
+func withoutIndexes(key string) string {
+	if !strings.Contains(key, "[") {
+		return key
+	}
+	return listIndex.ReplaceAllString(key, "")
 }
 
 // isJava reports whether a client is a Java SDK.
@@ -79,7 +86,7 @@ func (o Configs) keptValues(ctx context.Context, by *authority, ch *candidate) [
 	case !ch.Remove:
 		after = o.proposed(&ch.PublishRequest)
 	}
-	keys := removedKeys(o.current(ch.Key, receivers), after)
+	keys := removedKeys(o.current(ch.Key, receivers).Using(ch.Parsed), after.Using(ch.Parsed))
 	if keys == nil || !c.May(auth.View, auth.OfConfig(ch.Key)) {
 		return nil
 	}

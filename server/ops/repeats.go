@@ -115,7 +115,7 @@ func (o Rollouts) rolledBack(c Caller, ch *candidate) *rollout.Record {
 // only the permission to view.
 func (o Rollouts) WarningsOf(ctx context.Context, c Caller, want Change) (warnings []string) {
 	configs, ch := Configs(o), &candidate{Change: want}
-	ch.kind = configs.kindOf(&want)
+	ch.kind, ch.Parsed = configs.kindOf(&want), want.ParsedForStep()
 	by := &authority{caller: c, mode: modePreview}
 	if !c.May(auth.View, auth.OfConfig(ch.Key)) || configs.fill(ctx, c, ch) != nil {
 		return nil

@@ -203,6 +203,10 @@ func (o Configs) planTarget(ctx context.Context, c Caller, to Target) (r *Revers
 			r.Steps[i] = Reverse{Change: s.Change}
 		}
 	}
+	var carrier Carrier
+	for i := range r.Steps {
+		carrier.Attach(&r.Steps[i].Change, nil)
+	}
 	if to.KeepCreated {
 		r.Kept = slices.DeleteFunc(slices.Clone(r.Steps), func(s Reverse) bool { return !s.CreatedLater })
 		r.Steps = slices.DeleteFunc(r.Steps, func(s Reverse) bool { return s.CreatedLater })

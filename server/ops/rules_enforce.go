@@ -136,6 +136,7 @@ func (o Configs) checkRules(ctx context.Context, c Caller, ch *candidate, togeth
 		return o.enforceRules(ctx, c, &ch.PublishRequest, together)
 	}
 	content := Rules(o).contentOf(&ch.PublishRequest)
+	content.Parsed = ch.Parsed
 	known := ch.known
 	if ch.From.v != nil {
 		known = ch.From.Masked()

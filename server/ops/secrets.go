@@ -78,7 +78,7 @@ func (o Configs) editOf(ctx context.Context, c Caller, ch *Change, base Content)
 		base = Content{}
 	}
 	return mask.Edit{
-		Version: mask.VersionOf(k, "", 0, typ, ch.Content), Now: base.version(), Reads: c.reads(k),
+		Version: mask.VersionOf(k, "", 0, typ, ch.Content), Now: base.Using(ch.Parsed).version(), Reads: c.reads(k),
 		Past: func(n mask.Ref) (mask.Version, error) { return o.referenced(ctx, k, ch.gray(), n) },
 	}
 }

@@ -25,14 +25,19 @@ func (c *KeyChanges) Empty() bool { return len(c.Added)+len(c.Removed)+len(c.Cha
 // value with the same text, such as "1" and 1; in that case, strings are shown in quotes. Keys returns the errors of
 // format.AllFields, and an error for a content that is hidden as a whole.
 func Keys(t format.Type, a, b []byte) (KeyChanges, error) {
-	if isHidden(a) || isHidden(b) {
+	return KeysOf(format.NewContent(t, a), format.NewContent(t, b))
+}
+
+// KeysOf is Keys for two contents of one format that other steps may have parsed.
+func KeysOf(a, b *format.Content) (KeyChanges, error) {
+	if isHidden(a.Text()) || isHidden(b.Text()) {
 		return KeyChanges{}, errors.New("the keys of a hidden content are unknown")
 	}
-	before, err := fieldsOf(t, a, b)
+	before, err := fieldsOf(a, b.Text())
 	if err != nil {
 		return KeyChanges{}, err
 	}
-	after, err := fieldsOf(t, b, a)
+	after, err := fieldsOf(b, a.Text())
 	if err != nil {
 		return KeyChanges{}, err
 	}
@@ -40,7 +45,7 @@ func Keys(t format.Type, a, b []byte) (KeyChanges, error) {
 	c.fields("", before, after)
 	for _, changes := range [][]KeyChange{c.Added, c.Removed, c.Changed} {
 		for i := range changes {
-			changes[i].Key = t.ShownKey(changes[i].Key)
+			changes[i].Key = b.Type().ShownKey(changes[i].Key)
 		}
 	}
 	return c.KeyChanges, nil
@@ -52,11 +57,11 @@ func isHidden(content []byte) bool {
 	return string(content) == "((hidden))" || string(content) == "((hidden-changed))"
 }
 
-func fieldsOf(t format.Type, content []byte, versions ...[]byte) (*format.Fields, error) {
-	if len(bytes.Trim(content, " \t\r\n")) == 0 {
+func fieldsOf(c *format.Content, versions ...[]byte) (*format.Fields, error) {
+	if len(bytes.Trim(c.Text(), " \t\r\n")) == 0 {
 		return new(format.Fields), nil
 	}
-	return format.AllFields(t, content, versions...)
+	return c.AllFields(versions...)
 }
 
 // maxListDepth is the number of levels of nested lists that are compared item by item. To save time, a list that is

@@ -25,14 +25,14 @@ func mergeKeys(t format.Type, base, mine, theirs []byte, wholeLists bool) Merged
 	}
 	var sides keysOfMerge
 	for i, text := range [][]byte{base, mine, theirs} {
-		fields, err := fieldsOf(t, text, base, mine, theirs)
+		fields, err := fieldsOf(format.NewContent(t, text), base, mine, theirs)
 		if err != nil {
 			return byLines
 		}
 		sides[i] = fields
 	}
 	hasBoth := func(text []byte, lists listRule) bool {
-		merged, err := fieldsOf(t, text, base, mine, theirs)
+		merged, err := fieldsOf(format.NewContent(t, text), base, mine, theirs)
 		if wholeLists {
 			lists = listsAsOne
 		}

@@ -15,10 +15,11 @@ func Reverted(t format.Type, base, now, next []byte) ([]string, error) {
 	if slices.ContainsFunc(texts, isHidden) {
 		return nil, errors.New("the keys of a hidden content are unknown")
 	}
+	var parsed format.Contents // two of the texts are often equal
 	var sides [3]*format.Fields
 	for i, text := range texts {
 		var err error
-		if sides[i], err = fieldsOf(t, text, texts...); err != nil {
+		if sides[i], err = fieldsOf(parsed.Of(t, text), texts...); err != nil {
 			return nil, err
 		}
 	}

@@ -52,13 +52,15 @@ type flatContent struct {
 	keys map[string][]address
 }
 
-func flattenTree(t Type, content []byte) (*flatContent, error) {
-	d, err := Parse(t, content)
+func (o *Outline) flattenTree() (*flatContent, error) { return flattenTree(o.others.Of(o.typ, o.text)) }
+
+func flattenTree(content *Content) (*flatContent, error) {
+	d, err := content.Tree()
 	if err != nil {
 		return nil, err
 	}
 	c := &flatContent{
-		typ: t, at: make(map[address]property), brackets: make(map[address]map[string]bool),
+		typ: d.Type, at: make(map[address]property), brackets: make(map[address]map[string]bool),
 		lists: make(map[address][]property), keys: make(map[string][]address),
 	}
 	for i, v := range d.Values {
@@ -190,11 +192,11 @@ type confirmation struct {
 }
 
 func (e *FieldEditor) newConfirmation(original *Outline) (*confirmation, error) {
-	before, err := flattenTree(e.o.typ, original.text)
+	before, err := original.flattenTree()
 	if err != nil {
 		return nil, err
 	}
-	after, err := flattenTree(e.o.typ, e.o.text)
+	after, err := e.o.flattenTree()
 	return &confirmation{e, before, after, map[*Outline]*flatContent{original: before}, make(map[address]bool)}, err
 }
 
@@ -277,7 +279,7 @@ func (c *confirmation) valuesIn(side *flatContent, f *Field, isList bool) []stri
 func (c *confirmation) isMet(in Intent) bool {
 	switch {
 	case in.Typed != nil && in.At.Kind == List:
-		typed, err := flattenTree(JSON, []byte(`{"list": `+*in.Typed+`}`))
+		typed, err := flattenTree(NewContent(JSON, []byte(`{"list": `+*in.Typed+`}`)))
 		return err == nil && c.isSame(c.valuesIn(c.after, in.At, true), typed.values(address{1, "list"}, true))
 	case in.Typed != nil: // The editor may have written the typed value as a string, a number or a boolean.
 		var number Value
@@ -297,7 +299,7 @@ func (c *confirmation) isMet(in Intent) bool {
 	}
 	source := in.From.in
 	if c.sources[source] == nil {
-		flat, err := flattenTree(source.typ, source.text)
+		flat, err := source.flattenTree()
 		if err != nil {
 			return false
 		}

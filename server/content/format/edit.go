@@ -96,7 +96,7 @@ func (o *Outline) reset(text []byte) error {
 		return nil
 	}
 	o.documents = nil
-	old, err := NewOutline(o.typ, text)
+	old, err := o.reread(text)
 	if err == nil {
 		o.adopt(old)
 	}

@@ -21,7 +21,7 @@ func insertAt(at int, text string) splice { return splice{at, at, text} }
 
 // patched returns the outline of the content with a patch, nil if that isn't valid.
 func (o *Outline) patched(p patch) *Outline {
-	next, err := NewOutline(o.typ, o.textWith(p))
+	next, err := o.reread(o.textWith(p))
 	if err != nil {
 		return nil
 	}

@@ -43,7 +43,7 @@ func (o *Outline) verifySketches() error {
 	}
 	want := o.checksum()
 	o.documents = nil // so that only one outline is in memory
-	next, err := NewOutline(o.typ, slices.Clip(o.text))
+	next, err := o.reread(slices.Clip(o.text))
 	if err != nil || next.checksum() != want {
 		return errSketch
 	}

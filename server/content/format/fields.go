@@ -88,12 +88,17 @@ type documentInfo struct {
 }
 
 // ReadFields returns the Fields of a content, or the faults of NewOutline and Outline.Fields.
-func ReadFields(t Type, content []byte) (*Fields, error) {
-	o, err := sharedOutline(t, content)
-	if err != nil {
-		return nil, err
-	}
-	return o.Fields()
+func ReadFields(t Type, content []byte) (*Fields, error) { return NewContent(t, content).Fields() }
+
+// Fields is the function ReadFields for this content.
+func (c *Content) Fields() (*Fields, error) {
+	return c.fields.get(func() (*Fields, error) {
+		o, err := c.sharedOutline()
+		if err != nil {
+			return nil, err
+		}
+		return o.Fields()
+	})
 }
 
 // ReadFieldsAsFormat6 reads the fields of a content by the older rules of Nacre's data format 6: every number in

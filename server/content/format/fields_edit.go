@@ -36,17 +36,14 @@ const (
 	minRounds = 8
 )
 
-// NewFieldEditor parses a content. Two values are the same if `plain` returns the same text for them.
-func NewFieldEditor(t Type, content []byte, plain func(string) string) (*FieldEditor, error) {
-	o, err := sharedOutline(t, content)
+// NewFieldEditor returns an editor that starts with a content, which it leaves as it is. Two values are the same if `plain` returns the
+// same text for them.
+func NewFieldEditor(c *Content, plain func(string) string) (*FieldEditor, error) {
+	fields, err := c.Fields()
 	if err != nil {
 		return nil, err
 	}
-	fields, err := o.Fields()
-	if err != nil {
-		return nil, err
-	}
-	return &FieldEditor{o: o, Fields: fields, original: fields, plain: plain, wanted: make(map[string]string), maps: fields.maps}, nil
+	return &FieldEditor{o: fields.in, Fields: fields, original: fields, plain: plain, wanted: make(map[string]string), maps: fields.maps}, nil
 }
 
 // keepMapsOf prepares the edit of a field f that is inside a map, such as tenants[1001]. The field may come from another
@@ -63,7 +60,7 @@ func (e *FieldEditor) keepMapsOf(f *Field) {
 }
 
 // fieldsOf returns the fields of the edited content `next`. It reads the keys in e.maps as maps, even if they look like lists.
-func (e *FieldEditor) fieldsOf(next *Outline) (*Fields, error) {
+func (e *FieldEditor) fieldsOf(next interface{ Fields() (*Fields, error) }) (*Fields, error) {
 	fields, err := next.Fields()
 	if err != nil {
 		return nil, err
@@ -154,15 +151,11 @@ func (e *FieldEditor) tryIf(p patch, accepts func(*Fields) bool) bool {
 	if p == nil {
 		return false
 	}
-	next, err := sharedOutline(e.o.typ, e.o.textWith(p))
-	if err != nil {
-		return false
-	}
-	fields, err := e.fieldsOf(next)
+	fields, err := e.fieldsOf(e.o.others.Of(e.o.typ, e.o.textWith(p)))
 	if err != nil || !accepts(fields) {
 		return false
 	}
-	e.o, e.Fields = next, fields
+	e.o, e.Fields = fields.in, fields
 	return true
 }
 
@@ -184,7 +177,7 @@ func (e *FieldEditor) applyWith(applyAll func(*Outline, []Edit) ([]Edited, error
 	for i := range edits {
 		edits[i].isCopy = true
 	}
-	next, err := NewOutline(e.o.typ, bytes.Clone(e.o.text))
+	next, err := e.o.reread(bytes.Clone(e.o.text))
 	if err != nil {
 		return err
 	}

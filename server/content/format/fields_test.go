@@ -20,7 +20,7 @@ func mustRead(t *testing.T, typ Type, text string) *Fields {
 
 func mustEdit(t *testing.T, typ Type, text string) *FieldEditor {
 	t.Helper()
-	e, err := NewFieldEditor(typ, []byte(text), asIs)
+	e, err := NewFieldEditor(new(Contents).Of(typ, []byte(text)), asIs)
 	if err != nil {
 		t.Fatalf("%q: %v", text, err)
 	}

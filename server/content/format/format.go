@@ -87,10 +87,13 @@ type Pair struct {
 
 // Check returns the problems in content, ordered by line, at most MostProblems. Checking stops at the first
 // syntax error.
-func Check(t Type, content []byte) []Problem {
-	r := newReport(content)
+func Check(t Type, content []byte) []Problem { return NewContent(t, content).Check() }
+
+// Check is the function Check for this content.
+func (c *Content) Check() []Problem {
+	r := c.newReport()
 	r.checkConflicts()
-	if p := parsers[t]; r.checkBytes(p != nil) && p != nil {
+	if p := parsers[c.typ]; r.checkBytes(p != nil) && p != nil {
 		p(r, nil)
 	}
 	return r.problems()

@@ -17,11 +17,56 @@ import (
 // The text of an XML element is visited in pieces, split at its child elements. Empty objects and lists are
 // skipped. The keys of properties have no DocumentPath.
 func Locate(t Type, content []byte, visit func(p Pair, from, to int)) error {
-	p := parsers[t]
-	if p == nil || t == HTML {
-		return fault.New(fault.Invalid, "content of type %q has no keys", string(t))
+	return NewContent(t, content).Locate(visit)
+}
+
+// locatedValues has the arguments of all calls that Locate makes.
+type locatedValues struct {
+	all []locatedValue
+	// isTooLarge means that aliases or deep nesting have multiplied the size of the content, and `all` is empty.
+	isTooLarge bool
+}
+
+type locatedValue struct {
+	Pair
+	from, to int
+}
+
+// Locate is the function Locate for this content.
+func (c *Content) Locate(visit func(p Pair, from, to int)) error {
+	if !c.isKept {
+		return c.locate(visit)
 	}
-	r := newReport(content)
+	values, err := c.values.get(c.collectValues)
+	if values.isTooLarge {
+		return c.locate(visit)
+	}
+	for _, v := range values.all {
+		visit(v.Pair, v.from, v.to)
+	}
+	return err
+}
+
+func (c *Content) collectValues() (values locatedValues, err error) {
+	const valueSize, mostGrowth = 64, 16
+	room := mostGrowth * (len(c.text) + valueSize)
+	err = c.locate(func(p Pair, from, to int) {
+		if room -= valueSize + len(p.Key); room >= 0 {
+			values.all = append(values.all, locatedValue{p, from, to})
+		}
+	})
+	if room < 0 {
+		return locatedValues{isTooLarge: true}, nil
+	}
+	return values, err
+}
+
+func (c *Content) locate(visit func(p Pair, from, to int)) error {
+	p := parsers[c.typ]
+	if p == nil || c.typ == HTML {
+		return fault.New(fault.Invalid, "content of type %q has no keys", string(c.typ))
+	}
+	r := c.newReport()
 	r.most, r.errorsOnly = 1, true
 	s := &pairs{visit: visit}
 	if r.checkUTF8(true) {

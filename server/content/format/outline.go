@@ -10,7 +10,6 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/content/memo"
 )
 
 // Codes of faults about a key.
@@ -31,6 +30,8 @@ type Outline struct {
 	*report
 	typ       Type
 	documents []*entry
+	// others has the contents of the same job, and gets the texts that edits produce. It may be nil.
+	others *Contents
 	// values counts the entries that were parsed. Only the first mostValues entries are stored.
 	values, mostValues int
 	// sketching allows edits that aren't verified one by one, and sketched means that there are some; see ApplyAll.
@@ -105,13 +106,23 @@ func (e *entry) path() keyPath {
 }
 
 // NewOutline parses a content. It returns the faults of Parse, and an Invalid fault if the format has no tree.
-func NewOutline(t Type, content []byte) (*Outline, error) { return newOutline(t, content, mostEntries) }
+func NewOutline(t Type, content []byte) (*Outline, error) {
+	return NewContent(t, content).newOutline(content, mostEntries)
+}
 
-func newOutline(t Type, content []byte, mostValues int) (*Outline, error) {
+// reread returns an outline of another text of the same job, which edits may modify.
+func (o *Outline) reread(text []byte) (*Outline, error) {
+	return o.others.Of(o.typ, text).newOutline(text, mostEntries)
+}
+
+// newOutline finds the entries of the content. The outline refers to `text`, which is the content's text or a copy.
+func (c *Content) newOutline(text []byte, mostValues int) (*Outline, error) {
+	t := c.typ
 	if !t.HasTree() {
 		return nil, fault.New(fault.Invalid, "single keys need the type yaml, properties, json or toml, not %s", t)
 	}
-	o := &Outline{report: newReport(content), typ: t, mostValues: mostValues}
+	o := &Outline{report: c.newReport(), typ: t, others: c.others, mostValues: mostValues}
+	o.text = text
 	if err := o.parse(o.read); err != nil {
 		return nil, fault.Wrap(fault.KindOf(err), err, "can't parse the content as %s: %s", t, fault.TextOf(err))
 	}
@@ -121,12 +132,10 @@ func newOutline(t Type, content []byte, mostValues int) (*Outline, error) {
 	return o, nil
 }
 
-var outlines memo.Of[Type, *Outline]
-
 // sharedOutline is NewOutline for callers that need its Fields, and apply no edits to it.
-func sharedOutline(t Type, content []byte) (*Outline, error) {
-	return outlines.Get(t, content, func(content []byte) (*Outline, error) {
-		o, err := newOutline(t, content, MostPairs)
+func (c *Content) sharedOutline() (*Outline, error) {
+	return c.outline.get(func() (*Outline, error) {
+		o, err := c.newOutline(c.text, MostPairs)
 		if err == nil {
 			o.lineStarts() // or readers would compute them concurrently
 		}

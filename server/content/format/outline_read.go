@@ -326,7 +326,7 @@ func (y *yamlOutliner) readItems(n *yaml.Node, e *entry) {
 		}
 		y.read(c, item)
 		end = item.to
-		n.Content[i] = nil // frees it while the entries grow
+		y.free(n.Content[i : i+1])
 	}
 }
 
@@ -342,6 +342,6 @@ func (y *yamlOutliner) readMembers(n *yaml.Node, e *entry) {
 			member.head = colon + 1
 		}
 		y.read(n.Content[i+1], member)
-		clear(n.Content[i : i+2]) // frees them while the entries grow
+		y.free(n.Content[i : i+2])
 	}
 }

@@ -17,6 +17,8 @@ type report struct {
 	list       []found
 	lines      []int     // offsets of line starts, computed on first use
 	tree       *Document // receives the values, nil if they aren't needed
+	// nodes has the syntax tree of a YAML text if other passes share it. Otherwise it is nil.
+	nodes *once[yamlNodes]
 }
 
 // found is a problem whose line and column are not computed yet.

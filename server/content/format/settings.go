@@ -3,24 +3,51 @@ package format
 import (
 	"slices"
 	"strings"
-
-	"github.com/nacre-server/nacre/server/content/memo"
 )
 
 // AllFields is a variant of ReadFields for comparing the versions of one content. Unlike ReadFields, it keeps the keys that restrict a
 // document to a profile, sets Field.Profile even if there is only one document, and also reads XML. A list or single value at the top level
 // is a field with an empty key. An XML element counts as a list if it is repeated in the content or in one of the other `versions`.
-func AllFields(t Type, content []byte, versions ...[]byte) (_ *Fields, err error) {
-	var o *Outline
-	if t == XML {
-		o, err = xmlOutline(content, versions)
-	} else {
-		o, err = sharedOutline(t, content)
+func AllFields(t Type, content []byte, versions ...[]byte) (*Fields, error) {
+	return NewContent(t, content).AllFields(versions...)
+}
+
+// AllFields is the function AllFields for this content.
+func (c *Content) AllFields(versions ...[]byte) (*Fields, error) {
+	if c.typ == XML {
+		o, err := xmlOutline(c.text, versions)
+		if err != nil {
+			return nil, err
+		}
+		return o.fields(true)
 	}
-	if err != nil {
-		return nil, err
+	return c.allFields.get(func() (*Fields, error) {
+		o, err := c.sharedOutline()
+		if err != nil {
+			return nil, err
+		}
+		if o.isOneDocumentForAll() { // as most contents are
+			return c.Fields()
+		}
+		return o.fields(true)
+	})
+}
+
+// isOneDocumentForAll reports whether the content is a single object that certainly isn't restricted to a profile. Its Fields are all
+// its fields.
+func (o *Outline) isOneDocumentForAll() bool {
+	if len(o.documents) > 1 || o.documents[0].kind != Object {
+		return false
 	}
-	return o.fields(true)
+	return !o.typ.HasProfiles() || !o.documents[0].mayHaveCondition("")
+}
+
+// mayHaveCondition reports whether a key below the entry with this canonical path may restrict its document to profiles.
+func (e *entry) mayHaveCondition(parent string) bool {
+	return slices.ContainsFunc(e.resolved().children, func(member *entry) bool {
+		path := JoinKey(parent, Canonical(member.names.String()))
+		return member.merges || isCondition(path) || mayHoldCondition(path) && member.mayHaveCondition(path)
+	})
 }
 
 // Setting is a key with a single value. A field that is a list has one Setting for each value inside it.
@@ -35,18 +62,15 @@ type Setting struct {
 }
 
 // Settings returns every single value of a content with its key, including the values inside lists. It returns the errors of AllFields.
-func Settings(t Type, content []byte) ([]Setting, error) {
-	all, err := recentSettings.Get(t, content, func(content []byte) ([]Setting, error) { return readSettings(t, content) })
-	return slices.Clone(all), err
-}
+func Settings(t Type, content []byte) ([]Setting, error) { return NewContent(t, content).Settings() }
 
-var recentSettings memo.Of[Type, []Setting]
-
-func readSettings(t Type, content []byte) (all []Setting, _ error) {
-	fields, err := AllFields(t, content)
+// Settings is the function Settings for this content.
+func (c *Content) Settings() (all []Setting, _ error) {
+	fields, err := c.AllFields()
 	if err != nil {
 		return nil, err
 	}
+	all = slices.Grow(all, len(fields.All))
 	for _, f := range fields.All {
 		all = append(all, f.Settings()...)
 	}

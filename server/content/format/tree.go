@@ -61,10 +61,13 @@ func (t Type) HasTree() bool { return t == YAML || t == JSON || t == TOML || t =
 // Parse returns the values of a content. Properties are an object whose names contain dots. It returns an Invalid
 // fault with line and column if the content has a syntax error, and a Limited fault if it is too large. It panics if
 // the format has no tree.
-func Parse(t Type, content []byte) (*Document, error) {
-	d := &Document{Type: t, report: newReport(content)}
+func Parse(t Type, content []byte) (*Document, error) { return NewContent(t, content).Tree() }
+
+// Tree is the function Parse for this content.
+func (c *Content) Tree() (*Document, error) {
+	d := &Document{Type: c.typ, report: c.newReport()}
 	d.report.tree = d
-	if err := d.report.parse(func(s *pairs) { parsers[t](d.report, s) }); err != nil {
+	if err := d.report.parse(func(s *pairs) { parsers[c.typ](d.report, s) }); err != nil {
 		return nil, err
 	}
 	return d, nil

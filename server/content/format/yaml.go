@@ -2,6 +2,7 @@ package format
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io"
 	"regexp"
@@ -54,8 +55,9 @@ func yamlDocuments(r *report, s *pairs) []*yaml.Node {
 	if n := utf8.RuneCount(text); n > javaLimit {
 		r.warn("yamlJava", base, base, n, javaLimit)
 	}
-	docs, comments, err := loadYAML(r.text)
-	for _, mark := range comments {
+	nodes, err := r.yamlNodes()
+	docs := nodes.documents
+	for _, mark := range nodes.comments {
 		at := p.offset(mark.Line, mark.Column)
 		r.warn("yamlComment", at, at+1)
 	}
@@ -83,6 +85,27 @@ func yamlDocuments(r *report, s *pairs) []*yaml.Node {
 		p.checkReaders(docs)
 	}
 	return docs
+}
+
+// yamlNodes are the results of loadYAML.
+type yamlNodes struct {
+	documents []*yaml.Node
+	comments  []yaml.Mark
+}
+
+// yamlNodes parses the text, unless an earlier pass has.
+func (r *report) yamlNodes() (yamlNodes, error) {
+	return cmp.Or(r.nodes, new(once[yamlNodes])).get(func() (nodes yamlNodes, err error) {
+		nodes.documents, nodes.comments, err = loadYAML(r.text)
+		return nodes, err
+	})
+}
+
+// free drops nodes that this pass has read, so that memory doesn't hold both them and its result. Shared nodes stay.
+func (r *report) free(nodes []*yaml.Node) {
+	if r.nodes == nil {
+		clear(nodes)
+	}
 }
 
 // workOf estimates the cost of parsing text by counting the characters that can start a value. Characters
@@ -341,10 +364,10 @@ func (p *yamlParser) flatten(path string, n *yaml.Node, line, depth int) {
 	}
 }
 
-// release frees nodes whose pairs were added, so that memory doesn't hold both. Aliases may need them again.
+// release frees nodes whose pairs were added, unless aliases may need them again.
 func (p *yamlParser) release(nodes []*yaml.Node) {
 	if len(p.sizes) == 0 {
-		clear(nodes)
+		p.free(nodes)
 	}
 }
 

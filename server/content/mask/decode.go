@@ -21,13 +21,13 @@ type scalar struct {
 type scalars []scalar
 
 // readScalars parses a text. It returns false after a syntax error, or if the format has no values.
-func readScalars(t format.Type, text []byte) (all scalars, ok bool) {
-	err := format.Locate(t, text, func(p format.Pair, from, to int) {
+func readScalars(c *format.Content) (all scalars, ok bool) {
+	err := c.Locate(func(p format.Pair, from, to int) {
 		if from >= to {
 			return
 		}
-		if t == format.XML {
-			p.Value = decodeXML(text[from:to], strings.Contains(p.Key, ".@"))
+		if c.Type() == format.XML {
+			p.Value = decodeXML(c.Text()[from:to], strings.Contains(p.Key, ".@"))
 		}
 		all = append(all, scalar{from, to, p.Value})
 	})
@@ -83,7 +83,7 @@ func (h *sheet) decode() (parses bool) {
 	}
 	h.isDecoded = true
 	var all scalars
-	if all, h.parses = readScalars(h.Type.declared, h.Text); !h.parses {
+	if all, h.parses = readScalars(h.Parsed.Of(h.Type.declared, h.Text)); !h.parses {
 		return false
 	}
 	inner := make(map[int][]*secret) // by the start of their value
@@ -103,7 +103,7 @@ func (h *sheet) decode() (parses bool) {
 	if len(inner) == 0 {
 		return true
 	}
-	again, _ := readScalars(h.Type.declared, delimited)
+	again, _ := readScalars(h.Parsed.Of(h.Type.declared, delimited))
 	for i := 0; i < len(all) && len(again) == len(all); i++ {
 		secrets, parts := inner[all[i].from], strings.Split(again[i].value, delimiter)
 		if len(parts) != 2*len(secrets)+1 || strings.Join(parts, "") != all[i].value {

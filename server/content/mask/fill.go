@@ -72,7 +72,7 @@ func (x *resolver) editedValues() (scalars, bool) {
 	for _, h := range x.past {
 		h.decode()
 	}
-	return readScalars(x.Type.declared, x.Text)
+	return readScalars(x.parsed.Of(x.Type.declared, x.Text))
 }
 
 func (x *resolver) slotsOf(marks []*secret, values scalars) (slots []*slot) {
@@ -132,7 +132,7 @@ func (x *resolver) isAmbiguousInFlow(sl *slot) bool {
 func (x *resolver) fits(slots []*slot) bool {
 	out := x.write(slots)
 	x.parsedBytes += len(out.text)
-	values, ok := readScalars(x.Type.declared, out.text)
+	values, ok := readScalars(x.parsed.Of(x.Type.declared, out.text))
 	for i := 0; ok && i < len(slots); i++ {
 		if p := out.placed[i][0]; slots[i].parts != nil {
 			v := values.around(p.from, p.from+1)

@@ -60,12 +60,15 @@ func (r *Rules) find(t Type, text []byte) (spans []span, parsed bool) {
 	if t.alsoDetected {
 		return r.findEither(t.declared, text)
 	}
-	found, _ := r.searches.Get(t.declared, text, func(text []byte) (s search, _ error) {
+	found := format.Derive(r.parsed.Of(t.declared, text), searchBy(r.list), func() (s search) {
 		s.spans, s.parsed = r.findAs(t.declared, text)
-		return s, nil
+		return s
 	})
 	return slices.Clone(found.spans), found.parsed
 }
+
+// searchBy identifies a search of a content by the list of its rules.
+type searchBy string
 
 // search has the results of findAs.
 type search struct {
@@ -91,7 +94,7 @@ func (r *Rules) findAs(t format.Type, text []byte) (spans []span, parsed bool) {
 func (r *Rules) findValues(t format.Type, text []byte) (_ *finder, parsed bool) {
 	f := &finder{matcher: matcher{r, make(map[string]part)}, text: text, quotes: t == format.JSON || t == format.TOML, typ: t, named: make(map[string]level)}
 	f.knowsLists = t.HasTree() && !MayHaveAliases(text)
-	if t == format.Text || t == format.HTML || format.Locate(t, text, f.visit) != nil {
+	if t == format.Text || t == format.HTML || r.parsed.Of(t, text).Locate(f.visit) != nil {
 		return f, false
 	}
 	f.addNamedValues()

@@ -2,6 +2,7 @@ package mask
 
 import (
 	"bytes"
+	"cmp"
 	"regexp"
 	"slices"
 	"sort"
@@ -135,13 +136,16 @@ func KeyOf(path string) string {
 // HidePair hides the secrets in two versions of a content. Secrets with the key KeyOf(shown) stay visible. In the
 // second version, a secret has the placeholder that it has in the first, unless it changed.
 func (r *Rules) HidePair(before, after Version, shown string) (a, b []byte) {
+	r = r.sharing(cmp.Or(before.Parsed, after.Parsed))
 	var sheets [2]*sheet
 	for i, v := range []Version{before, after} {
 		spans, _ := r.find(v.Type, v.Text)
 		sheets[i] = r.sheetOf(v, slices.DeleteFunc(spans, func(s span) bool { return shown != "" && s.key == KeyOf(shown) }))
 	}
 	was, now := sheets[0], sheets[1]
-	r.align(was, now)
+	if was.needsPlaces() || now.needsPlaces() { // otherwise, their keys pair the secrets
+		r.align(r.withPlaces(was), r.withPlaces(now))
+	}
 	labels, used, count := make(map[int]string), make(map[int]bool), make(map[string]int)
 	for _, by := range []func(*secret) group{(*secret).bySiblings, (*secret).byName, (*secret).byKey, func(s *secret) group { return group{key: s.key} }} {
 		free := make(map[group][]int)
@@ -205,7 +209,8 @@ func (r *Rules) findEither(t format.Type, content []byte) (spans []span, parsed 
 
 // Exposes reports whether a content has a secret that is found with the type `was`, but not with the type t.
 func (r *Rules) Exposes(was, t Type, content []byte) bool {
-	if format.Locate(was.declared, content, func(format.Pair, int, int) {}) != nil || t.declared == format.Detect("", content) {
+	r = r.sharing(nil)
+	if r.parsed.Of(was.declared, content).Locate(func(format.Pair, int, int) {}) != nil || t.declared == format.Detect("", content) {
 		return false
 	}
 	before, _ := r.find(was, content)
@@ -225,6 +230,7 @@ func overlap(spans []span, from, to int) int {
 // HideUnchanged hides the secrets in `edited` that have the same place and value in `stored`, as Show does. New and
 // changed secrets stay visible.
 func (r *Rules) HideUnchanged(edited, stored Version) []byte {
+	r = r.sharing(cmp.Or(edited.Parsed, stored.Parsed))
 	now, was := r.read(edited), r.read(stored)
 	r.align(now, was)
 	used := make(map[*secret]bool)

@@ -34,7 +34,7 @@ type keyLevels struct {
 }
 
 func (r *Rules) levelOfKey(key string) level {
-	known := &r.keyLevels
+	known := r.keyLevels
 	known.mu.Lock()
 	l, ok := known.byKey[key]
 	known.mu.Unlock()

@@ -59,15 +59,27 @@ type sheet struct {
 
 func (r *Rules) read(v Version) *sheet {
 	spans, _ := r.find(v.Type, v.Text)
-	return r.sheetOf(v, spans)
+	return r.withPlaces(r.sheetOf(v, spans))
 }
 
+// sheetOf returns a sheet whose secrets have no places yet.
 func (r *Rules) sheetOf(v Version, spans []span) *sheet {
+	v.Parsed = r.parsed
 	h := &sheet{Version: v, unknown: make(map[*sheet]map[group][]*secret), values: make(map[**secret]map[string][]*secret)}
-	if h.masked, h.secrets = hide(spans, v.Text); len(spans) > 0 {
-		r.locate(h, v.Type)
+	h.masked, h.secrets = hide(spans, v.Text)
+	return h
+}
+
+func (r *Rules) withPlaces(h *sheet) *sheet {
+	if len(h.secrets) > 0 {
+		r.locate(h, h.Type)
 	}
 	return h
+}
+
+// needsPlaces reports whether a secret shares its key with another one, or may be in a list or a comment.
+func (h *sheet) needsPlaces() bool {
+	return slices.ContainsFunc(h.secrets, func(s secret) bool { return s.number != "" || !s.unlisted })
 }
 
 // align makes the places in two sheets comparable: if one can't be parsed, both are searched by lines.
@@ -165,7 +177,7 @@ func (r *Rules) locate(h *sheet, t Type) {
 		s.place, s.origin = place{}, origin{}
 	}
 	visible := func(from, to int) string { return strings.ReplaceAll(string(blank[from:to]), "\x00", "") }
-	values := h.parse(t)
+	values := h.parse(r.parsed, t)
 	h.parsed = values
 	h.locateInLines(visible)
 	h.locateInValues(values, visible)
@@ -195,7 +207,7 @@ func (r *Rules) locate(h *sheet, t Type) {
 }
 
 // parse sets the syntax of the masked text, and returns its values in order, with their full paths as keys.
-func (h *sheet) parse(t Type) (values []span) {
+func (h *sheet) parse(parsed *format.Contents, t Type) (values []span) {
 	types := []format.Type{t.declared}
 	if t.alsoDetected {
 		if types = append(types, format.Detect("", h.masked)); types[0] == format.Properties { // which accepts any text
@@ -204,7 +216,7 @@ func (h *sheet) parse(t Type) (values []span) {
 	}
 	for _, h.syntax = range types {
 		values = nil
-		if h.syntax != format.Text && format.Locate(h.syntax, h.masked, func(p format.Pair, from, to int) {
+		if h.syntax != format.Text && parsed.Of(h.syntax, h.masked).Locate(func(p format.Pair, from, to int) {
 			if from < to {
 				values = append(values, span{from: from, to: to, key: p.Key})
 			}

@@ -21,6 +21,8 @@ type Version struct {
 	// Name identifies the configuration or canary. Revision is 0 for a text that isn't stored, or to get positions.
 	Name     string
 	Revision uint64
+	// Parsed, if set, has the contents that other steps of the same job have read.
+	Parsed *format.Contents
 }
 
 // Ref is the number in a placeholder that stands for one value of one version. Its digits are a check of the version's
@@ -81,11 +83,12 @@ func (h *sheet) ref(s *secret) string {
 
 // Show is like Hide for a text that may be edited and published later: its numbers are Refs.
 func (r *Rules) Show(v Version) []byte {
+	r = r.Using(v.Parsed)
 	spans, _ := r.find(v.Type, v.Text)
 	h := &sheet{Version: v}
 	h.masked, h.secrets = hide(spans, v.Text)
 	if slices.ContainsFunc(h.secrets, func(s secret) bool { return s.number == "" && !s.unlisted }) {
-		r.locate(h, v.Type) // This is expensive, because it parses the text two more times.
+		r.sharing(nil).locate(h, v.Type) // This is expensive, because it parses and searches the masked text, too.
 	}
 	return h.show()
 }
@@ -97,6 +100,7 @@ func (h *sheet) show() []byte {
 // Renumber replaces the Refs of one version in a text with the placeholders of the secrets that another version has in
 // the same places and, if byValue is set, with the same values. The other Refs stay.
 func (r *Rules) Renumber(text []byte, from, to Version, byValue bool) []byte {
+	r = r.sharing(from.Parsed)
 	was, now := r.read(from), r.read(to)
 	shown := make(map[*secret]string) // as by Show, which doesn't align
 	for _, h := range []*sheet{was, now} {
@@ -191,6 +195,7 @@ func (r *Rules) Resolve(e Edit) ([]byte, error) {
 }
 
 func (r *Rules) newResolver(e Edit) *resolver {
+	r = r.sharing(cmp.Or(e.Parsed, e.Now.Parsed))
 	return &resolver{
 		Rules: r, Edit: e, edited: r.read(e.Version), now: r.read(e.Now),
 		past: make(map[string]*sheet), sources: make(map[*secret]*secret), used: make(map[*secret]bool),

@@ -7,12 +7,12 @@
 package mask
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/content/format"
-	"github.com/nacre-server/nacre/server/content/memo"
 )
 
 // Rules decide which keys have secret values. They are immutable.
@@ -20,15 +20,31 @@ type Rules struct {
 	list          string
 	marks, except [][]string // the parts of each key, normalized
 
-	searches  memo.Of[format.Type, search]
-	keyLevels keyLevels
+	keyLevels *keyLevels
+	// parsed has the contents of the job that these rules serve, nil for none; see Using.
+	parsed *format.Contents
+}
+
+// Using returns the same rules for one job. They parse and search a text only if `parsed`, which may be nil, doesn't have the result yet.
+func (r *Rules) Using(parsed *format.Contents) *Rules {
+	if parsed == nil {
+		return r
+	}
+	own := *r
+	own.parsed = parsed
+	return &own
+}
+
+// sharing is Using for a job that reads its texts several times, even if no other step shares them.
+func (r *Rules) sharing(parsed *format.Contents) *Rules {
+	return r.Using(cmp.Or(parsed, r.parsed, new(format.Contents)))
 }
 
 // ParseRules parses a comma-separated list of keys, such as "*password, jwt.key, !*.token.ttl". A key matches the
 // whole path of a value or its end, and everything below it. Case, dashes and underscores don't matter, and * stands
 // for any text within one part of the path. An exclamation mark makes an exception. The keys add to the built-in names.
 func ParseRules(list string) (*Rules, error) {
-	r := &Rules{list: list}
+	r := &Rules{list: list, keyLevels: new(keyLevels)}
 	for _, rule := range settings.SplitSecretKeys(list) {
 		key, exception := strings.CutPrefix(rule, "!")
 		parts := strings.Split(strings.TrimPrefix(strings.TrimSpace(key), "*."), ".")
@@ -47,7 +63,7 @@ func ParseRules(list string) (*Rules, error) {
 }
 
 // Default returns the rules with only the built-in names.
-func Default() *Rules { return new(Rules) }
+func Default() *Rules { return &Rules{keyLevels: new(keyLevels)} }
 
 // List returns the text from which the rules were parsed.
 func (r *Rules) List() string { return r.list }

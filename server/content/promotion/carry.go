@@ -18,18 +18,18 @@ type Pick struct {
 
 // Update returns the target's text with the picked differences applied. The text of all other keys stays exactly the same, including the
 // placeholders of hidden secrets. Update returns an Invalid fault if such an edit is impossible.
-func Update(t format.Type, source, target []byte, picks []Pick) ([]byte, error) {
+func Update(source []byte, target *format.Content, picks []Pick) ([]byte, error) {
 	if err := checkValues(picks); err != nil {
 		return nil, err
 	}
 	if len(picks) == 1 && picks[0].ID == "" {
-		text := carryLines(source, target, picks[0])
-		if err := syntaxError(t, text); err != nil && syntaxError(t, target) == nil {
+		t, text := target.Type(), carryLines(source, target.Text(), picks[0])
+		if err := syntaxError(target.Others().Of(t, text)); err != nil && syntaxError(target) == nil {
 			return nil, fault.New(fault.Invalid, "the result would not be valid %s: %s", t, fault.TextOf(err))
 		}
 		return text, nil
 	}
-	e, err := newEditor(t, source, target)
+	e, err := newEditor(source, target)
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +48,8 @@ func Create(t format.Type, source []byte, picks []Pick) ([]byte, error) {
 	if len(picks) == 1 && picks[0].ID == "" {
 		return carryLines(source, nil, picks[0]), nil
 	}
-	e, err := newEditor(t, source, transferable(t, source))
+	parsed := new(format.Contents)
+	e, err := newEditor(source, transferable(parsed, t, source))
 	if err != nil {
 		return nil, err
 	}
@@ -75,12 +76,13 @@ type Edit struct {
 
 // Apply returns a text with edits. A key that it lacks gets the name, type and comment that it has in one of `others`.
 func Apply(t format.Type, text []byte, others [][]byte, edits []Edit) ([]byte, error) {
-	e, err := newEditor(t, text, text)
+	parsed := new(format.Contents)
+	e, err := newEditor(text, parsed.Of(t, text))
 	if err != nil {
 		return nil, err
 	}
 	for _, other := range others {
-		fields := fieldsOf(t, transferable(t, other))
+		fields, _ := transferable(parsed, t, other).Fields() // nil after an error
 		for i := 0; fields != nil && i < len(fields.All); i++ {
 			id := digest(fields.All[i].ID)
 			e.known[id] = either(e.known[id], fields.All[i])
@@ -121,12 +123,14 @@ func checkValues(picks []Pick) error {
 	return nil
 }
 
-func syntaxError(t format.Type, text []byte) error {
-	if !t.HasTree() && t != format.XML {
+func syntaxError(c *format.Content) error {
+	if t := c.Type(); !t.HasTree() && t != format.XML {
 		return nil
 	}
-	return format.Locate(t, text, func(format.Pair, int, int) {})
+	return c.Locate(func(format.Pair, int, int) {})
 }
+
+func (f *File) isValid() bool { return syntaxError(format.NewContent(f.Type, f.text())) == nil }
 
 func carryLines(source, target []byte, p Pick) []byte {
 	switch {
@@ -140,19 +144,20 @@ func carryLines(source, target []byte, p Pick) []byte {
 
 // transferable returns a text without the numbers of its placeholders, which are only valid in its own file, and without
 // the placeholders in its comments.
-func transferable(t format.Type, text []byte) []byte {
+func transferable(parsed *format.Contents, t format.Type, text []byte) *format.Content {
 	text = mask.Plain(text)
+	plain := parsed.Of(t, text)
 	if len(placeholdersIn(text)) == 0 {
-		return text
+		return plain
 	}
 	inValue := make(map[int]bool)
-	err := format.Locate(t, text, func(_ format.Pair, from, to int) {
+	err := plain.Locate(func(_ format.Pair, from, to int) {
 		for _, at := range placeholdersIn(text[from:to]) {
 			inValue[from+at] = true
 		}
 	})
 	if err != nil {
-		return text
+		return plain
 	}
 	var out []byte
 	done := 0
@@ -162,7 +167,7 @@ func transferable(t format.Type, text []byte) []byte {
 			done = at + len(mask.Placeholder)
 		}
 	}
-	return append(out, text[done:]...)
+	return parsed.Of(t, append(out, text[done:]...))
 }
 
 func placeholdersIn(text []byte) (offsets []int) {
@@ -185,12 +190,17 @@ type editor struct {
 	known map[string]*format.Field
 }
 
-func newEditor(t format.Type, source, target []byte) (*editor, error) {
-	sourceFields, err := format.ReadFields(t, transferable(t, source))
+func newEditor(source []byte, target *format.Content) (*editor, error) {
+	// No later step needs the source, so it isn't kept with the target, unless they are equal.
+	parsed := new(format.Contents)
+	if bytes.Equal(source, target.Text()) {
+		parsed = target.Others()
+	}
+	sourceFields, err := transferable(parsed, target.Type(), source).Fields()
 	if err != nil {
 		return nil, err
 	}
-	targetEditor, err := format.NewFieldEditor(t, target, plain)
+	targetEditor, err := format.NewFieldEditor(target, plain)
 	if err != nil {
 		return nil, err
 	}

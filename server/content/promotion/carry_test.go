@@ -19,7 +19,7 @@ func takeOpen(typ format.Type, publishes ...string) string {
 			picks = append(picks, Pick{Difference: &d})
 		}
 	}
-	text, err := Update(typ, source.text(), target.text(), picks)
+	text, err := Update(source.text(), new(format.Contents).Of(typ, target.text()), picks)
 	if err != nil {
 		return fault.TextOf(err)
 	}

@@ -81,7 +81,7 @@ func TestTopListKeepsItsLayout(t *testing.T) {
 func TestNewRouteOfTopListGetsTheTargetsHost(t *testing.T) {
 	source, target := play(format.JSON, `S:[{"id":"a"}]`, `T:[{"id":"a"}]`, `S:[{"id":"a"},{"id":"n","uri":"http://n.test.internal"}]`)
 	list := Compare(source, target)
-	got, err := Update(format.JSON, source.text(), target.text(), []Pick{{Difference: &list[0]}, {&list[1], new("http://n.internal")}})
+	got, err := Update(source.text(), new(format.Contents).Of(format.JSON, target.text()), []Pick{{Difference: &list[0]}, {&list[1], new("http://n.internal")}})
 	if want := `[{"id":"a"},{"id":"n","uri":"http://n.internal"}]`; string(got) != want || err != nil {
 		t.Errorf("got %s and %v, want %s", got, err, want)
 	}

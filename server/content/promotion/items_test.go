@@ -139,7 +139,7 @@ func TestNewItemGetsOnlyItsPickedKeys(t *testing.T) {
 		"r[b].password is in an item that the target lacks; select the item's id or name too": {password},
 		"r[b].id can't get another value in a promotion; edit the target instead":             {{&list[0], new("c")}},
 	} {
-		got, err := Update(format.YAML, source.text(), target.text(), picks)
+		got, err := Update(source.text(), new(format.Contents).Of(format.YAML, target.text()), picks)
 		if err != nil {
 			got = []byte(fault.TextOf(err))
 		}

@@ -154,7 +154,7 @@ func (l *lines) conflict() Difference {
 	d := l.difference(OwnValue, l.base.source, nil)
 	d.Answer = Decide
 	switch {
-	case (syntaxError(l.source.Type, l.source.text()) == nil) != (syntaxError(l.target.Type, l.target.text()) == nil):
+	case l.source.isValid() != l.target.isValid():
 		d.State, d.Caution = Unknown, Invalid
 	case l.targetChanged():
 		d.Caution, d.TargetChanges = Conflict, l.targetSteps.after(l.targetSteps[l.base.target])

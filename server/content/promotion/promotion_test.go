@@ -324,7 +324,7 @@ func TestCarry(t *testing.T) {
 				picks = append(picks, Pick{Difference: &d})
 			}
 		}
-		got, err := Update(c.typ, source.text(), target.text(), picks)
+		got, err := Update(source.text(), new(format.Contents).Of(c.typ, target.text()), picks)
 		if err != nil {
 			text, _, _ := strings.Cut(fault.TextOf(err), ": ")
 			got = []byte(text)
@@ -351,7 +351,7 @@ func TestUpdateRefusesAKeyWithAPlaceholder(t *testing.T) {
 	source := &File{Type: format.Properties, Versions: []Version{{Text: []byte("a=1\nb" + mask.Placeholder + "=2\n")}}}
 	target := &File{Type: format.Properties, Versions: []Version{{Text: []byte("a=1\n")}}}
 	picks := []Pick{{Difference: &Compare(source, target)[0]}}
-	if _, err := Update(format.Properties, source.text(), target.text(), picks); fault.KindOf(err) != fault.Invalid {
+	if _, err := Update(source.text(), new(format.Contents).Of(format.Properties, target.text()), picks); fault.KindOf(err) != fault.Invalid {
 		t.Errorf("got %v, want an Invalid fault", err)
 	}
 }

@@ -97,7 +97,7 @@ func (g *game) try(f *File, now values, key string, tried ...string) {
 
 // carry promotes differences, and checks the result against the target's values.
 func (g *game) carry(picks []Pick, same func(got string) bool) {
-	text, err := Update(g.source.Type, g.source.text(), g.target.text(), picks)
+	text, err := Update(g.source.text(), new(format.Contents).Of(g.source.Type, g.target.text()), picks)
 	if err != nil || !same(string(text)) {
 		g.Fatalf("%v\ngot:\n%s\nwant:\n%s", err, text, g.write(g.targetValues))
 	}

@@ -148,7 +148,7 @@ func (s *Secrets) Show(v mask.Version, md5 string) []byte {
 	}
 	var shown []byte
 	if v.Revision == 0 {
-		shown = s.Rules().Hide(v.Type, v.Text)
+		shown = s.Rules().Using(v.Parsed).Hide(v.Type, v.Text)
 	} else {
 		shown = s.Rules().Show(v)
 	}

@@ -35,6 +35,8 @@ type Content struct {
 	Partial bool
 	// Repeats leaves the condition uniqueItems to the content that is shown; see Service.Refuse.
 	Repeats bool
+	// Parsed, if set, has the contents that other steps of the same change have read.
+	Parsed *format.Contents
 }
 
 // ciphertext matches Base64 and hexadecimal text, which has no keys with values in any format.
@@ -161,7 +163,7 @@ const codeEqual = "schemaEqual"
 func (s *Service) findAs(ctx context.Context, c *Content, t format.Type, rules []active) (all []Finding, err error) {
 	var doc *format.Document
 	if t.HasTree() {
-		doc, err = format.Parse(t, c.Text)
+		doc, err = c.Parsed.Of(t, c.Text).Tree()
 	}
 	var inherited []*format.Document
 	if t.HasProfiles() {

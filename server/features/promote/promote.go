@@ -241,7 +241,7 @@ func someOf(names []string) string {
 
 // carry builds f.Change, which writes the selected keys to the target file. The new content has placeholders in place of the target's
 // secrets, which are restored on publishing, as after an edit in the console.
-func (f *PromotedFile) carry() (err error) {
+func (f *PromotedFile) carry(parsed *format.Contents) (err error) {
 	source, picks := f.Source, f.picks
 	ch := ops.Change{PublishRequest: config.PublishRequest{Key: f.TargetKey}}
 	if f.Target == nil {
@@ -251,7 +251,8 @@ func (f *PromotedFile) carry() (err error) {
 		ch.Content, err = promotion.Create(stageType(source), source.Content.Masked(), picks)
 	} else {
 		ch = editOf(f.Target)
-		ch.Content, err = promotion.Update(stageType(f.Target), source.Content.Masked(), f.Target.Content.Masked(), picks)
+		target := parsed.Of(stageType(f.Target), f.Target.Content.Using(parsed).Masked())
+		ch.Content, err = promotion.Update(source.Content.Masked(), target, picks)
 	}
 	if err != nil {
 		return err

@@ -10,6 +10,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/stages"
+	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -40,6 +41,10 @@ type Release struct {
 	// PublishMs schedules the publish, and SkipApproval bypasses a required approval; see ops.Spread.
 	PublishMs    int64
 	SkipApproval bool
+	// PlansAgain says that the caller plans the changes with ops.Configs.Plan, and takes its warnings from there.
+	PlansAgain bool
+
+	writes bool // a dry run or a publish follows the plan
 }
 
 // ReleaseTarget is the plan for one target and, after Service.Release, its result.
@@ -248,6 +253,7 @@ func (t *ReleaseTarget) identify(w io.Writer) {
 
 // addChanges computes the new content and the publish request for each file that a plan promotes.
 func (o *Service) addChanges(ctx context.Context, c ops.Caller, plan *ReleasePlan, r *Release) error {
+	var carrier ops.Carrier
 	for i := range plan.Targets {
 		t := &plan.Targets[i]
 		for j := range t.Planned {
@@ -258,18 +264,26 @@ func (o *Service) addChanges(ctx context.Context, c ops.Caller, plan *ReleasePla
 			if !f.Carries {
 				continue
 			}
-			if err := f.carry(); err != nil {
+			parsed := new(format.Contents)
+			if err := f.carry(parsed); err != nil {
 				f.Carries, f.Problem = false, fault.TextOf(err)
 				t.refuseFor(f)
 				continue
 			}
 			f.Change.Note.Comment, f.Change.Rollout = r.Comment, r.Rollout
 			f.Change.RevisionIsBase = true
-			f.Slips = f.newSlips()
+			f.Slips = f.newSlips(parsed)
 			for _, p := range f.Slips {
 				t.Warnings = append(t.Warnings, fmt.Sprintf("%s: line %d: %s", f.TargetKey.DataID, p.Line, p.Text))
 			}
-			t.Warnings = append(t.Warnings, o.ops.Rollouts.WarningsOf(ctx, c, f.Change)...)
+			if !r.PlansAgain {
+				own := f.Change
+				own.Parsed = parsed
+				t.Warnings = append(t.Warnings, o.ops.Rollouts.WarningsOf(ctx, c, own)...)
+			}
+			if r.PlansAgain || r.writes {
+				carrier.Attach(&f.Change, parsed)
+			}
 		}
 	}
 	return nil
@@ -324,6 +338,7 @@ func (o *Service) planToWrite(ctx context.Context, c ops.Caller, r Release) (_ *
 	if !slices.ContainsFunc(r.Targets, writes) {
 		return nil, o.ops.Configs.RequireSome(c, auth.Write, r.Targets[0].Namespace)
 	}
+	r.writes = true
 	plan, err := o.PlanRelease(ctx, c, r)
 	if err != nil {
 		return nil, err

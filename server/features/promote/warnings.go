@@ -4,12 +4,12 @@ import "github.com/nacre-server/nacre/server/content/format"
 
 // newSlips returns the warnings of the content check that f.Change would add to the target, such as a new key that .NET reads as an
 // existing one. Both contents have their secrets hidden.
-func (f *PromotedFile) newSlips() (slips []format.Problem) {
+func (f *PromotedFile) newSlips(parsed *format.Contents) (slips []format.Problem) {
 	typ := stageType(f.Source)
-	problems := format.Check(typ, f.Change.Content)
+	problems := parsed.Of(typ, f.Change.Content).Check()
 	known := make(map[string]int)
 	if f.Target != nil && len(problems) > 0 {
-		for _, p := range format.Check(typ, f.Target.Content.Masked()) {
+		for _, p := range parsed.Of(typ, f.Target.Content.Masked()).Check() {
 			known[identityOf(p)]++
 		}
 	}

@@ -38,7 +38,7 @@ type promotionReview struct {
 func (r *promotionReview) plan(s *scope) (err error) {
 	form := newChoiceForm(r.Form(), s)
 	query := promote.PendingQuery{From: s.from, Files: s.files, App: s.app, Changes: s.changes, Again: s.again, Filter: s.filter}
-	r.release = promote.Release{PendingQuery: query, Targets: s.targets, Choose: form.choose}
+	r.release = promote.Release{PendingQuery: query, Targets: s.targets, Choose: form.choose, PlansAgain: true}
 	r.planned, err = r.Promotions.PlanRelease(r.Ctx.UserContext(), r.Caller(), r.release)
 	if err != nil {
 		return err

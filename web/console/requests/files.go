@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/review"
@@ -168,14 +169,16 @@ func (s *shown) file(i int, p *ops.Proposal, from int) (f publish.File, next int
 		f.Notes = []string{i18n.Fill(w.Canary, rollout.Describe(s.Words, *p.Rule))}
 	}
 	var d history.Difference
+	parsed := new(format.Contents)
 	next = textview.ComparePart(s.Request, &d, before, after, textview.Options{
 		Type: typ, Start: from, Files: textview.Files{Address: positionURL(s.r, i+1, 0), Name: k.DataID, Number: i + 1},
+		Parsed: parsed,
 	})
 	f.Keys, f.Diff = d.Keys, d.Diff
 	s.addLineComments(&f.Diff, i+1)
 	s.offerReveal(&f, i, p)
 	if s.r.Status == review.Open {
-		f.Overlaps = configview.Overlaps(s.Request, s.overlapFinder(), k, typ, p.Old, p.New)
+		f.Overlaps = configview.Overlaps(s.Request, s.overlapFinder(), k, parsed.Of(format.Type(typ), p.Old), parsed.Of(format.Type(typ), p.New))
 	}
 	if len(s.r.Items) == 1 && f.Keys != nil {
 		f.Overlaps.MoveBelow(publish.OverlapTextsIn(s.Words), f.Keys.Rows)

@@ -21,14 +21,14 @@ const (
 )
 
 // Overlaps describes the other files of an application that set the keys of a change. The contents have secrets hidden.
-func Overlaps(r *page.Request, finder *ops.OverlapFinder, k config.Key, typ string, before, after []byte) (m publish.Overlaps) {
+func Overlaps(r *page.Request, finder *ops.OverlapFinder, k config.Key, before, after *format.Content) (m publish.Overlaps) {
 	w := publish.OverlapTextsIn(r.Words)
-	t := format.Type(typ)
-	if max(len(before), len(after)) > maxOverlapSize || t == format.XML {
+	isLarge := max(len(before.Text()), len(after.Text())) > maxOverlapSize
+	if isLarge || after.Type() == format.XML || !finder.HasSiblings(k) {
 		return m
 	}
-	old, _ := format.Settings(t, before) // an invalid content sets nothing
-	now, _ := format.Settings(t, after)
+	old, _ := before.Settings() // an invalid content sets nothing
+	now, _ := after.Settings()
 	list, unread := finder.Of(k, old, now)
 	for _, o := range list[:min(len(list), maxOverlaps)] {
 		file := publish.Overlap{Name: o.File.DataID, Href: page.ConfigURL(o.File, page.TabContent), Changed: o.Changed != nil}

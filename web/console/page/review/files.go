@@ -105,6 +105,8 @@ func (r *Review) addDiff(f *File, overlaps *ops.OverlapFinder, downloads textvie
 		downloads.Offer(r.Request, &f.Diff, true)
 		return nil
 	}
+	parsed := ch.ParsedForStep()
+	now.Content = now.Content.Using(parsed)
 	switch {
 	case ch.StopsCanary():
 		published, _ := configview.CurrentBody(item, "")
@@ -112,7 +114,9 @@ func (r *Review) addDiff(f *File, overlaps *ops.OverlapFinder, downloads textvie
 	case ch.Remove, ch.From != (ops.Content{}):
 		textview.Fill(r.Request, &before, &after, now.Content, ch.From)
 	default:
-		before.Content, after.Content, err = r.Ops.Configs.Preview(r.Caller(), now.Content, *ch)
+		own := *ch
+		own.Parsed = parsed
+		before.Content, after.Content, err = r.Ops.Configs.Preview(r.Caller(), now.Content, own)
 		if err != nil {
 			return err
 		}
@@ -121,9 +125,10 @@ func (r *Review) addDiff(f *File, overlaps *ops.OverlapFinder, downloads textvie
 	if len(r.Files) > 1 {
 		textview.Limit(&f.Diff, left)
 	}
-	kind := textview.TypeOf(cmp.Or(ch.Type, now.Type), ch.Key, after.Content)
-	f.Overlaps = configview.Overlaps(r.Request, overlaps, ch.Key, kind, before.Content, after.Content)
-	keys := textview.KeyDifference(r.Request, kind, before.Content, after.Content)
+	kind := format.Type(textview.TypeOf(cmp.Or(ch.Type, now.Type), ch.Key, after.Content))
+	was, becomes := parsed.Of(kind, before.Content), parsed.Of(kind, after.Content)
+	f.Overlaps = configview.Overlaps(r.Request, overlaps, ch.Key, was, becomes)
+	keys := textview.KeyDifferenceOf(r.Request, was, becomes)
 	if keys == nil || len(keys.Rows) == 0 {
 		return nil
 	}

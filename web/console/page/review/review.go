@@ -75,8 +75,10 @@ func Token(values ...any) string { return config.MD5(fmt.Appendln(nil, values...
 func (r *Review) Plan() error {
 	var planned []*File
 	var changes []ops.Change
+	var carrier ops.Carrier
 	for i := range r.Files {
 		if f := &r.Files[i]; f.CanBeWritten() || !f.NoDiff {
+			carrier.Attach(&f.Change, nil)
 			planned = append(planned, f)
 			changes = append(changes, f.Change)
 		}

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/server/content/diff"
+	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/history"
@@ -56,6 +57,8 @@ type Options struct {
 	// Files describes the downloads that are offered if the page can't show the whole diff. If Files.Address is
 	// empty, none are offered.
 	Files Files
+	// Parsed, if set, has the contents that other parts of the page read, too.
+	Parsed *format.Contents
 }
 
 // DifferenceOf is like Difference, with options. If the diff is truncated, `next` is the line where it continues,
@@ -230,8 +233,8 @@ func ComparePart(r *page.Request, m *history.Difference, left, right Side, o Opt
 	if m.Diff, next = DifferenceOf(r, left, right, o); r.File != nil {
 		return 0
 	}
-	if keys := KeyDifference(r, o.Type, left.Content, right.Content); keys != nil && m.Diff.Message == "" {
-		m.Keys = keys
+	if t := format.Type(o.Type); m.Diff.Message == "" {
+		m.Keys = KeyDifferenceOf(r, o.Parsed.Of(t, left.Content), o.Parsed.Of(t, right.Content))
 	}
 	return next
 }

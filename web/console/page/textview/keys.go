@@ -25,7 +25,12 @@ const (
 // KeyDifference compares two contents by key. It returns nil for types without keys, such as plain text, and
 // for invalid content.
 func KeyDifference(r *page.Request, typ string, a, b []byte) *components.Keys {
-	changes, err := diff.Keys(format.Type(typ), a, b)
+	return KeyDifferenceOf(r, format.NewContent(format.Type(typ), a), format.NewContent(format.Type(typ), b))
+}
+
+// KeyDifferenceOf is KeyDifference for contents that other steps may have parsed.
+func KeyDifferenceOf(r *page.Request, a, b *format.Content) *components.Keys {
+	changes, err := diff.KeysOf(a, b)
 	if err != nil {
 		return nil
 	}
