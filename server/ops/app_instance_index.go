@@ -60,9 +60,9 @@ func (x InstanceIndex) At(k naming.Key, id naming.InstanceID) *AppInstance {
 	return x.list.visible(gone)
 }
 
-// InstanceAt is InstanceIndex.At for a single instance.
-func (l ServiceList) InstanceAt(ctx context.Context, k naming.Key, id naming.InstanceID) *AppInstance {
-	return l.indexOf(l.registrations(k.Namespace, id.IP, l.Health(ctx))).At(k, id)
+// InstanceAt is InstanceIndex.At for a single instance, and reads only the registrations of its host. `problems` is the result of Health.
+func (l ServiceList) InstanceAt(k naming.Key, id naming.InstanceID, problems map[naming.Key]ServiceHealth) *AppInstance {
+	return l.indexOf(l.registrations(k.Namespace, id.IP, problems)).At(k, id)
 }
 
 // InstancesOn returns the instances of a host in all namespaces, sorted by namespace and port. It includes those that were drained
@@ -82,20 +82,31 @@ func (l ServiceList) instancesOn(ip string, problems map[naming.Key]ServiceHealt
 
 // registrations returns the registrations in a namespace and with an IP address, sorted by service. "" stands for all. It includes
 // the services that the caller may not read.
-func (l ServiceList) registrations(namespace, ip string, problems map[naming.Key]ServiceHealth) (all []Registration) {
-	var listed []naming.Listing
+func (l ServiceList) registrations(namespace, ip string, problems map[naming.Key]ServiceHealth) []Registration {
+	type service struct {
+		key    naming.Key
+		listed []naming.Listing
+	}
+	var services []service
+	total := 0 // counted first, because growing a list of this size costs more than filling it
 	l.d.Naming.Queries.Each(func(k naming.Key) bool {
 		if namespace != "" && k.Namespace != namespace {
 			return true
 		}
-		listed = l.d.Naming.Queries.AppendListings(listed[:0], k, ip)
-		verdictOf := verdictsOf(problems[k].Instances)
-		for n := range listed {
-			x := &listed[n]
-			all = append(all, Registration{Key: k, Listing: *x, State: registrationState(x, verdictOf(x.Instance))})
+		if listed := l.d.Naming.Queries.AppendListings(nil, k, ip); len(listed) > 0 {
+			services = append(services, service{k, listed})
+			total += len(listed)
 		}
 		return true
 	})
+	all := make([]Registration, 0, total)
+	for _, s := range services {
+		verdictOf := verdictsOf(problems[s.key].Instances)
+		for n := range s.listed {
+			x := &s.listed[n]
+			all = append(all, Registration{Key: s.key, Listing: *x, State: registrationState(x, verdictOf(x.Instance))})
+		}
+	}
 	return all
 }
 
@@ -138,24 +149,8 @@ func compareRegistrations(a, b Registration) int {
 
 // combine turns registrations that are sorted by service into the instances of which the caller may read a service.
 func (l ServiceList) combine(all []Registration) (list []*AppInstance) {
-	type address struct {
-		namespace, ip string
-		port          int
-	}
-	var groups [][]Registration
-	groupAt := make(map[address]int)
-	for n := range all {
-		r := &all[n]
-		a := address{r.Key.Namespace, r.IP, r.Port}
-		if at, isKnown := groupAt[a]; isKnown {
-			groups[at] = append(groups[at], *r)
-			continue
-		}
-		groupAt[a] = len(groups)
-		groups = append(groups, all[n:n+1:n+1]) // most addresses have one service, and need no copy
-	}
 	keep := l.readable("", nil)
-	for _, group := range groups {
+	for _, group := range groupByAddress(all) {
 		for _, services := range splitByApplication(group) {
 			if i := newAppInstance(services, keep); i != nil {
 				list = append(list, i)
@@ -163,6 +158,38 @@ func (l ServiceList) combine(all []Registration) (list []*AppInstance) {
 		}
 	}
 	return list
+}
+
+// groupByAddress returns the registrations of each address, in the order of `all`.
+func groupByAddress(all []Registration) [][]Registration {
+	type address struct {
+		namespace, ip string
+		port          int
+	}
+	var sizes []int
+	groupAt, groupOf := make(map[address]int), make([]int, len(all))
+	for n := range all {
+		a := address{all[n].Key.Namespace, all[n].IP, all[n].Port}
+		at, isKnown := groupAt[a]
+		if !isKnown {
+			at, groupAt[a] = len(sizes), len(sizes)
+			sizes = append(sizes, 0)
+		}
+		groupOf[n] = at
+		sizes[at]++
+	}
+	groups := make([][]Registration, len(sizes))
+	for n, at := range groupOf {
+		if sizes[at] == 1 { // most addresses have one service, and need no copy
+			groups[at] = all[n : n+1 : n+1]
+			continue
+		}
+		if groups[at] == nil {
+			groups[at] = make([]Registration, 0, sizes[at])
+		}
+		groups[at] = append(groups[at], all[n])
+	}
+	return groups
 }
 
 func (l ServiceList) visible(services []Registration) *AppInstance {
@@ -228,9 +255,11 @@ func (l ServiceList) KeepServing(leaving []InstanceGoal, problems map[naming.Key
 		byService[leaving[n].Key] = append(byService[leaving[n].Key], leaving[n].ID)
 	}
 	var counts []int
+	var listed []naming.Listing
 	for k, ids := range byService {
 		count, verdictOf := 0, verdictsOf(problems[k].Instances)
-		for _, x := range l.d.Naming.Queries.AppendListings(nil, k, "") {
+		listed = l.d.Naming.Queries.AppendListings(listed[:0], k, "")
+		for _, x := range listed {
 			isOnline := registrationState(&x, verdictOf(x.Instance)) == InstanceOnline
 			if isOnline && x.Weight > 0 && !slices.Contains(ids, x.Of()) {
 				count++

@@ -36,8 +36,7 @@ func (s Services) OtherServices(c Caller, k naming.Key, id naming.InstanceID, wh
 	if what == (Compared{}) {
 		return nil
 	}
-	l := s.Visible(c)
-	i := l.indexOf(l.registrations(k.Namespace, id.IP, nil)).At(k, id)
+	i := s.Visible(c).InstanceAt(k, id, nil)
 	if i == nil {
 		return nil
 	}

@@ -1,6 +1,10 @@
 package naming
 
-import "time"
+import (
+	"slices"
+	"strings"
+	"time"
+)
 
 // Listing is an instance in the list of one service.
 type Listing struct {
@@ -22,21 +26,41 @@ func (q *Queries) AppendListings(list []Listing, k Key, ip string) []Listing {
 		return list
 	}
 	defer s.mu.Unlock()
-	absent := s.absent()
+	entries, now := s.sorted, s.registry.mono()
+	if ip != "" {
+		entries = s.entriesAt(ip)
+	}
+	list = slices.Grow(list, len(entries))
 	add := func(x Listing) {
-		if ip != "" && x.IP != ip {
-			return
-		}
-		if len(s.overrides)+len(absent) > 0 {
-			x.Override, x.NoContact = s.overrides[x.Of()], absent[x.Of()]
+		if len(s.overrides) > 0 {
+			x.Override = s.overrides[x.Of()]
 		}
 		list = append(list, x)
 	}
-	for e := range s.shownEntries {
-		add(Listing{Instance: e.shown, Client: e.pub.session.Client(), SinceMs: e.pub.sinceMs})
+	for n, e := range entries {
+		if !isShown(entries, n) {
+			continue
+		}
+		x := Listing{Instance: e.shown, Client: e.pub.session.Client(), SinceMs: e.pub.sinceMs}
+		if since := e.pub.noContactSince(); since != 0 {
+			x.NoContact = time.Duration(now - since)
+		}
+		add(x)
 	}
-	for _, x := range s.remembered {
-		add(Listing{Instance: s.withOverride(x.Instance)})
+	for id, x := range s.remembered {
+		if ip == "" || id.IP == ip {
+			add(Listing{Instance: s.withOverride(x.Instance), NoContact: time.Duration(now - x.client.absence.since.Load())})
+		}
 	}
 	return list
+}
+
+// entriesAt returns the registrations with an IP address. The result is a part of s.sorted, and valid only until that list changes.
+func (s *service) entriesAt(ip string) []*entry {
+	from, _ := slices.BinarySearchFunc(s.sorted, ip, func(e *entry, ip string) int { return strings.Compare(e.registered.IP, ip) })
+	to := from
+	for to < len(s.sorted) && s.sorted[to].registered.IP == ip {
+		to++
+	}
+	return s.sorted[from:to]
 }

@@ -426,11 +426,15 @@ func (s *service) entriesNamed(i *Instance) []*entry {
 // shownEntries yields the registration that is shown of each instance, in order. The caller holds s.mu.
 func (s *service) shownEntries(yield func(*entry) bool) {
 	for n, e := range s.sorted {
-		isFirst := n == 0 || compareIDs(s.sorted[n-1].registered, e.registered) != 0
-		if isFirst && !yield(e) {
+		if isShown(s.sorted, n) && !yield(e) {
 			return
 		}
 	}
+}
+
+// isShown reports whether sorted[n] is the first registration of its instance.
+func isShown(sorted []*entry, n int) bool {
+	return n == 0 || compareIDs(sorted[n-1].registered, sorted[n].registered) != 0
 }
 
 // replacementFor returns the registration to show after another registration of the same instance was

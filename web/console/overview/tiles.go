@@ -90,7 +90,7 @@ func (v *view) hasInstances() bool {
 }
 
 func (v *view) readApplications(ctx context.Context) {
-	apps, missing := applications.List(v.Ctx.UserContext(), v.Ops, v.Caller(), v.Scope(), v.health)
+	apps, tallies, missing := applications.ListWithTallies(v.Ctx.UserContext(), v.Ops, v.Caller(), v.Scope(), v.health)
 	for _, node := range missing {
 		v.silent = append(v.silent, node.DisplayName())
 	}
@@ -100,7 +100,6 @@ func (v *view) readApplications(ctx context.Context) {
 		v.apps[i] = application{Application: a, problem: serviceview.ProblemState(v.Request, v.problems[a.Name])}
 	}
 	services := v.Ops.Services.Visible(v.Caller())
-	tallies := applications.NewTallies(ctx, services, v.health, apps)
 	for _, k := range applications.Unprovided(services, v.Scope(), apps, v.health) {
 		if service := tallies.Of(k); service.Instances+service.Offline+service.FailedStarts > 0 {
 			v.apps = append(v.apps, application{Application: service, isService: true})

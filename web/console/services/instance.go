@@ -68,7 +68,7 @@ func (v *instanceView) showInstance(status int, k naming.Key, id naming.Instance
 	if o := why.Override; o != nil {
 		m.LastChange = v.sentence(v.changedBy(w.ChangedBy, o.User, o.IP, o.AtMs))
 	}
-	i := v.Ops.Services.Visible(v.Caller()).Instances(k.Namespace, v.problems()).At(k, id)
+	i := v.Ops.Services.Visible(v.Caller()).InstanceAt(k, id, v.problems())
 	own := i.In(k, id.Cluster)
 	if own.Gone {
 		m.Answer = []components.State{{Text: v.absenceText(&why)}}

@@ -187,7 +187,7 @@ func (v *instanceView) saveOverride() error {
 	}
 	w, back := &v.Words.Services, page.InstanceURL(k, id)
 	for attempt := 1; ; attempt++ {
-		i := v.Ops.Services.Visible(v.Caller()).Instances(k.Namespace, nil).At(k, id)
+		i := v.Ops.Services.Visible(v.Caller()).InstanceAt(k, id, nil)
 		if own := i.In(k, id.Cluster); !isShared(only) {
 			i = i.Only(own)
 		}
