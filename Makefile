@@ -183,7 +183,7 @@ ci-rehearsal: ## run the part of make rehearsal that tests the installation, as 
 .PHONY: quick generate lint pictures ci
 .PHONY: test-system e2e sdk torture rehearsal test-http2 test-packages test-chart smoke
 .PHONY: dist release test-extended extended-timing extended-repeats extended-torture extended-sdk soak long-run test-kubernetes test-windows vulncheck
-.PHONY: bench bench-peers bench-console
+.PHONY: bench bench-features bench-peers bench-console
 .PHONY: check-generated compile-tests ci-torture ci-rehearsal
 
 # Compiler flags

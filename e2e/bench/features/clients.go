@@ -85,13 +85,20 @@ func (s *site) startFleet() error {
 	})
 }
 
-// startLargeApp starts an application each of whose instances registers many services, as a Dubbo provider does.
+// startLargeApp starts an application each of whose instances registers many services, as a Dubbo provider does, and a consumer.
 func (s *site) startLargeApp() error {
 	var services []string
 	for n := range largeAppServices {
 		services = append(services, largeAppService(n))
 	}
-	return each(largeAppSize, func(i int) error { return s.register(largeApp, hostIP(largeAppNetwork, i), services...) })
+	if err := each(largeAppSize, func(i int) error { return s.register(largeApp, hostIP(largeAppNetwork, i), services...) }); err != nil {
+		return err
+	}
+	consumer, err := s.connect("checkout", hostIP(largeAppNetwork, largeAppSize), "naming")
+	if err != nil {
+		return err
+	}
+	return each(len(services), func(i int) error { return consumer.Subscribe(services[i]) })
 }
 
 func (s *site) takeHostsOffline() error {
