@@ -120,12 +120,8 @@ func (r RowReader) CanFail(ctx context.Context) func(*Version) bool {
 	d := r.o.d
 	departures := d.Nodes.Departures(ctx)
 	suspected := make(map[config.Key]bool)
-	for _, report := range d.Nodes.Health(ctx) {
-		if early := d.earlyFailure(&report); early != nil {
-			for _, change := range early.Named() {
-				suspected[change.Key] = true
-			}
-		}
+	for _, change := range d.earlySuspects(ctx) {
+		suspected[change.Key] = true
 	}
 	return func(v *Version) bool {
 		it := d.Configs.Item(v.Key)

@@ -260,26 +260,3 @@ func (o Activity) markRelated(ctx context.Context, s *activityScope, rows []Acti
 	}
 	return err
 }
-
-// Contents returns the contents before and after a change. Before a new canary, it is the published content. A side is
-// nil if there was none, and `known` is false if one is no longer stored.
-func (o Activity) Contents(ctx context.Context, c Caller, nid int64) (before, after *Body, known bool, _ error) {
-	vs := o.d.Configs.Versions
-	configs := Configs(o)
-	h, err := o.d.Configs.Queries.HistoryRow(ctx, nid)
-	if h == nil || err != nil {
-		return nil, nil, false, err
-	}
-	if err := c.allowFound(auth.View, h.Key); err != nil {
-		return nil, nil, false, err
-	}
-	sides, known, err := vs.Sides(ctx, h)
-	var out [2]*Body
-	for i, v := range sides {
-		if v != nil && err == nil {
-			out[i] = &Body{Attributes: v.After.Attributes, Rule: v.After.Rule}
-			out[i].Content, err = configs.pastContent(ctx, h.Key, v.GrayName, v.Revision, v.After)
-		}
-	}
-	return out[0], out[1], known, err
-}

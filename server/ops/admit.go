@@ -24,6 +24,8 @@ type authority struct {
 	request *review.Request
 	// rollout is the record of the rollout that makes the changes, as it is after them, in modeRollout.
 	rollout *rollout.Record
+	// newFiles saves a plan from reading the history of each file that it creates. It may be nil.
+	newFiles *newFiles
 }
 
 func byRequest(r *review.Request) authority { return authority{mode: modeRequest, request: r} }
@@ -214,7 +216,7 @@ var vetOrder = [...]writeRule{
 func (o Configs) enforce(ctx context.Context, rule writeRule, by *authority, ch *candidate, together peers) error {
 	switch rule {
 	case ruleFixes:
-		return o.keepFixes(ctx, by.caller, ch)
+		return o.keepFixes(ctx, by, ch)
 	case ruleFirstStep:
 		Rollouts(o).prepareEdit(by, ch)
 		return nil

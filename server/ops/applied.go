@@ -139,7 +139,7 @@ func (o Configs) Reverts(ctx context.Context, c Caller, want []Change) ([]*fault
 	if err := o.d.Strong(ctx); err != nil {
 		return nil, err
 	}
-	faults := make([]*fault.Error, len(want))
+	faults, files := make([]*fault.Error, len(want)), &newFiles{want: want}
 	for i := range want {
 		ch := candidate{Change: want[i]}
 		err := c.allow(auth.View, auth.OfConfig(ch.Key))
@@ -147,7 +147,7 @@ func (o Configs) Reverts(ctx context.Context, c Caller, want []Change) ([]*fault
 			err = o.fill(ctx, c, &ch)
 		}
 		if err == nil {
-			faults[i], err = o.revertFault(ctx, c, &ch, o.current(ch.Key, ""))
+			faults[i], err = o.revertFault(ctx, c, &ch, o.current(ch.Key, ""), files)
 		}
 		if err != nil && permanent(err) == nil {
 			return nil, err
@@ -157,12 +157,12 @@ func (o Configs) Reverts(ctx context.Context, c Caller, want []Change) ([]*fault
 }
 
 // keepFixes implements Change.KeepFixes for a complete change. It makes the change fail if the version that it checked is replaced first.
-func (o Configs) keepFixes(ctx context.Context, c Caller, ch *candidate) error {
+func (o Configs) keepFixes(ctx context.Context, by *authority, ch *candidate) error {
 	if !ch.KeepFixes {
 		return nil
 	}
 	now := o.current(ch.Key, "")
-	f, err := o.revertFault(ctx, c, ch, now)
+	f, err := o.revertFault(ctx, by.caller, ch, now, by.newFiles)
 	switch {
 	case err != nil:
 		return err
@@ -175,12 +175,48 @@ func (o Configs) keepFixes(ctx context.Context, c Caller, ch *candidate) error {
 	return nil
 }
 
+// newFiles finds the configurations in a list of changes that have no history, in a few queries for all of them.
+type newFiles struct {
+	want []Change
+	// isNew is nil until it is needed.
+	isNew map[config.Key]bool
+}
+
+// has reports whether k is known to have neither a content nor a history. n may be nil.
+func (n *newFiles) has(ctx context.Context, o Configs, k config.Key) (bool, error) {
+	if n == nil {
+		return false, nil
+	}
+	if n.isNew == nil {
+		var absent []config.Key
+		for i := range n.want {
+			if key := n.want[i].Key; o.d.Configs.Item(key) == nil {
+				absent = append(absent, key)
+			}
+		}
+		existed, err := o.d.Configs.Queries.KeysWithHistory(ctx, absent)
+		if err != nil {
+			return false, err
+		}
+		n.isNew = make(map[config.Key]bool, len(absent))
+		for _, key := range absent {
+			n.isNew[key] = !existed[key]
+		}
+	}
+	return n.isNew[k], nil
+}
+
 // revertFault returns a fault if a complete change would return a key of `now` to its last applied value. In a content without keys,
 // it compares lines.
-func (o Configs) revertFault(ctx context.Context, c Caller, ch *candidate, now Content) (*fault.Error, error) {
+func (o Configs) revertFault(ctx context.Context, c Caller, ch *candidate, now Content, files *newFiles) (*fault.Error, error) {
 	k := ch.Key
 	if now.v != nil && now.Revision() == o.foundUnchanged(k) {
 		return nil, nil
+	}
+	if now.v == nil {
+		if isNew, err := files.has(ctx, o, k); isNew || err != nil {
+			return nil, err
+		}
 	}
 	last, since, err := o.lastApplied(ctx, c, k, appliedRows)
 	if err != nil || len(since) == 0 {

@@ -1,6 +1,8 @@
 package ops
 
 import (
+	"context"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -95,5 +97,46 @@ func TestFolderWhoseAppliedVersionHasExpiredIsNotRefused(t *testing.T) {
 		if err := r.applyAs("admin", put(k, "a: 1")); err != nil {
 			t.Errorf("apply with %d kept versions = %v, want no error", kept, err)
 		}
+	}
+}
+
+// historyReads counts the queries with which a plan reads the history.
+type historyReads struct {
+	config.Queries
+	count int
+}
+
+func (q *historyReads) Revisions(ctx context.Context, k config.Key, before uint64, most int) ([]config.Revision, error) {
+	q.count++
+	return q.Queries.Revisions(ctx, k, before, most)
+}
+
+func (q *historyReads) KeysWithHistory(ctx context.Context, keys []config.Key) (map[config.Key]bool, error) {
+	q.count++
+	return q.Queries.KeysWithHistory(ctx, keys)
+}
+
+func TestFolderReadsNoHistoryOfEachNewFile(t *testing.T) {
+	t.Parallel()
+	r, deleted := newRig(t), keyIn("dev", "deleted.yml")
+	r.must(r.applyAs("admin", put(deleted, "a: 1")))
+	r.must(r.writeAs("rw", Change{PublishRequest: config.PublishRequest{Key: deleted}, Remove: true}))
+	r.flush()
+	reads := &historyReads{Queries: r.db}
+	r.d.Configs.Use(r.journal, reads)
+	want := []Change{put(deleted, "a: 1")}
+	for i := range 50 {
+		want = append(want, put(keyIn("dev", fmt.Sprint("new-", i)), "a: 1"))
+	}
+	for i := range want {
+		want[i].KeepFixes = true
+	}
+	plan, err := r.Configs.Plan(t.Context(), r.as("admin"), want, Options{Exact: true})
+	r.must(err)
+	if got := plan.Rows[0].Fault; got == nil || got.Code != CodeReverts {
+		t.Errorf("fault of the deleted file = %v, want the code %s", got, CodeReverts)
+	}
+	if reads.count != 2 {
+		t.Errorf("%d reads of the history, want 2: one for all files, and one for the deleted file", reads.count)
 	}
 }

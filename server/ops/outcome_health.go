@@ -86,6 +86,41 @@ func (d *Deps) earlyFailure(r *health.Report) *Failure {
 	return f
 }
 
+// earlySuspects returns the changes that may have caused failures that are no incidents yet.
+func (d *Deps) earlySuspects(ctx context.Context) (named []health.Blame) {
+	for _, report := range d.Nodes.Health(ctx) {
+		if early := d.earlyFailure(&report); early != nil {
+			named = append(named, early.Named()...)
+		}
+	}
+	return named
+}
+
+// MayHaveTrouble returns a test for changes since a time, which reads no history. If the test is false, the change isn't part of a
+// canary, and its outcome has no failure, suspicion or lost client.
+func (o Outcomes) MayHaveTrouble(ctx context.Context, c Caller, sinceMs int64) (func(*Version) bool, error) {
+	incidents, completeMs, err := Activity(o).spans(ctx, Activity(o).scope(c, ActivityQuery{}), sinceMs, endOfTime)
+	if err != nil {
+		return nil, err
+	}
+	named := o.d.earlySuspects(ctx)
+	for _, i := range incidents {
+		named = append(named, i.Named()...)
+	}
+	blamed := make(map[config.Key][]uint64)
+	for _, change := range named {
+		blamed[change.Key] = append(blamed[change.Key], change.Revision)
+	}
+	departures := o.d.Nodes.Departures(ctx)
+	return func(v *Version) bool {
+		row := v.stored()
+		isCanary := v.GrayName != "" || isStaged(&row)
+		mayBeBlamed := v.AtMs <= completeMs || slices.Contains(blamed[v.Key], v.Revision)
+		lostClients := departures[v.Key] > 0 && Configs(o).isLatest(&row)
+		return c.views(v.Key) && (isCanary || mayBeBlamed || lostClients)
+	}, nil
+}
+
 // failuresOf returns the failures of the services that have used a file, oldest first.
 func (b *outcomeBatch) failuresOf(k config.Key) []*Failure {
 	list, known := b.failuresOfFile[k]

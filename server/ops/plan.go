@@ -119,7 +119,7 @@ type variant struct {
 func (o Configs) newPlanner(c Caller, mode writeMode, want []Change, opts Options) *planner {
 	opts.SkipSame = opts.SkipSame || opts.Exact
 	opts.Split = opts.Split || opts.Exact
-	by := authority{caller: c, mode: mode}
+	by := authority{caller: c, mode: mode, newFiles: &newFiles{want: want}}
 	if opts.Approved && opts.Exact {
 		by.assumes = only(ruleApproval)
 	} else if opts.Approved {

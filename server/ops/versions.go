@@ -59,13 +59,18 @@ func summariesOf(c Caller, list []config.Version) []Version {
 
 // pastContent returns the content of an old version.
 func (o Configs) pastContent(ctx context.Context, k config.Key, gray string, revision uint64, b *config.Body) (Content, error) {
-	secrets := &o.d.Configs.Secrets
-	whole, err := secrets.HidesVersion(ctx, k, gray, revision)
-	v := &stored{secrets: secrets, key: k, gray: gray, revision: revision, typ: b.Type, text: b.Content, md5: b.MD5, whole: whole || err != nil || b.IsSecret()}
+	whole, err := o.d.Configs.Secrets.HidesVersion(ctx, k, gray, revision)
+	return o.storedContent(k, gray, revision, b, whole || err != nil), err
+}
+
+// storedContent is like pastContent if the result of config.Secrets.HidesVersion is known.
+func (o Configs) storedContent(k config.Key, gray string, revision uint64, b *config.Body, isHidden bool) Content {
+	v := &stored{secrets: &o.d.Configs.Secrets, key: k, gray: gray, revision: revision, typ: b.Type, text: b.Content, md5: b.MD5}
+	v.whole = isHidden || b.IsSecret()
 	if e := o.formal(k); gray != "" && e != nil {
 		v.typ = e.Type
 	}
-	return Content{v}, err
+	return Content{v}
 }
 
 type versionQuery func(context.Context, config.Key, string, uint64) (*config.Version, error)

@@ -3,12 +3,10 @@ package storage
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"math"
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"gorm.io/gorm"
 
@@ -40,41 +38,48 @@ func ofVariant(db *gorm.DB, grayName string) *gorm.DB {
 	return db.Where("coalesce(gray_name, '') = ?", grayName)
 }
 
-// Revisions implements config.Queries.
+// Revisions implements config.Queries. A history that fits on its first page takes one query.
 func (q Queries) Revisions(ctx context.Context, key config.Key, before uint64, most int) ([]config.Revision, error) {
 	db, done, err := q.Session(ctx, false)
 	if err != nil {
 		return nil, err
 	}
-	var list []config.Revision
-	err = db.Transaction(func(tx *gorm.DB) error {
-		find := rangeOfKey(tx, key)
-		if before > 0 {
-			nid, err := rowBefore(tx, key, before)
-			if err != nil {
-				return err
-			}
-			find = find.where("nid < ?", nid)
-		}
-		most = max(most, 0)
-		rows, err := find.rows(sized, newestRow, most+1)
-		if wholeChanges(rows, most) > most {
-			rows, err = find.rows(sized, newestRow, most+oneChange)
-		}
-		if err != nil {
-			return err
-		}
-		rows = rows[:wholeChanges(rows, most)]
-		if list, err = withNext(tx, key, rows, before > 0); err != nil {
-			return err
-		}
-		found := make([]*config.History, len(list))
-		for i := range list {
-			found[i] = &list[i].History
-		}
-		return markShared(tx, key, found...)
-	})
+	list, err := revisionsBefore(db, key, before, max(most, 0))
 	return list, done(err)
+}
+
+// revisionsBefore needs no transaction, because new rows come after those that it has read.
+func revisionsBefore(db *gorm.DB, key config.Key, before uint64, most int) ([]config.Revision, error) {
+	find := rangeOfKey(db, key)
+	if before > 0 {
+		nid, err := rowBefore(db, key, before)
+		if err != nil {
+			return nil, err
+		}
+		find = find.where("nid < ?", nid)
+	}
+	rows, err := find.rows(sized, newestRow, most+1)
+	isWhole := before == 0 && len(rows) <= most
+	if wholeChanges(rows, most) > most {
+		rows, err = find.rows(sized, newestRow, most+oneChange)
+	}
+	if err != nil {
+		return nil, err
+	}
+	list, err := withNext(db, key, rows[:wholeChanges(rows, most)], before > 0)
+	if err != nil {
+		return nil, err
+	}
+	found := make([]*config.History, len(list))
+	for i := range list {
+		found[i] = &list[i].History
+	}
+	if !isWhole {
+		return list, markShared(db, key, found...)
+	}
+	slices.Reverse(found)
+	markSharedAmong(found, found)
+	return list, nil
 }
 
 // Removals implements config.Queries.
@@ -347,12 +352,21 @@ func markShared(tx *gorm.DB, key config.Key, list ...*config.History) error {
 	if err != nil {
 		return err
 	}
-	means, shared := make(map[uint64]*config.History), make(map[uint64]bool)
+	all := make([]*config.History, len(rows))
 	for i := range rows {
-		h := rows[i].History()
+		all[i] = rows[i].History()
+	}
+	markSharedAmong(all, list)
+	return nil
+}
+
+// markSharedAmong is like markShared if `all` has at least the key's rows with the revisions of `list`, oldest first.
+func markSharedAmong(all, list []*config.History) {
+	means, shared := make(map[uint64]*config.History), make(map[uint64]bool)
+	for _, h := range all {
 		if of := means[h.Revision]; of == nil {
 			means[h.Revision] = h
-		} else if !sameChange(of, h) {
+		} else if h.Revision != 0 && !sameChange(of, h) {
 			shared[h.Revision] = true
 		}
 	}
@@ -360,7 +374,6 @@ func markShared(tx *gorm.DB, key config.Key, list ...*config.History) error {
 		h.Shared = shared[h.Revision]
 		h.Displaced = h.Shared && !sameChange(means[h.Revision], h)
 	}
-	return nil
 }
 
 // HistoryHas implements config.Queries.
@@ -391,90 +404,6 @@ func (q Queries) HistoryLinks(ctx context.Context, key config.Key, grayName stri
 		links[i] = config.HistoryLink{NID: h.NID, Revision: h.Revision, NextRow: *nextRow(h, rows[i].size())}
 	}
 	return links, done(err)
-}
-
-// changesSearched is the number of history rows that one call of Changes searches. SQLite takes about 20 ms
-// for them.
-const changesSearched = 10_000
-
-// Changes implements config.Queries.
-func (q Queries) Changes(ctx context.Context, f config.ChangeFilter, most int) (found config.Changes, err error) {
-	db, done, err := q.Session(ctx, false)
-	if err != nil {
-		return found, err
-	}
-	return found, done(db.Transaction(func(tx *gorm.DB) error {
-		keys, few, err := ofKeys(tx, f.Keys)
-		if err != nil {
-			return err
-		}
-		// Both queries use the indexes of times. The first one finds the oldest row to search, which costs
-		// little because it reads only these. "nid + 0" keeps MySQL from merging them with the primary key.
-		older := byTime(tx, !few)
-		if at := f.Before; at != (config.ChangePosition{}) {
-			older = older.where("{time} <= ? AND ({time} < ? OR nid + 0 < ?)", Millis(at.Ms), Millis(at.Ms), at.NID)
-		}
-		some := older
-		if f.SinceMs > 0 {
-			some = older.where("{time} >= ?", Millis(f.SinceMs))
-		}
-		if filtered := f.Namespace+f.User+f.Text != "" || len(f.Keys) > 0; filtered && !few {
-			end, err := some.positions(newestFirst, changesSearched-1, 1)
-			if err != nil {
-				return err
-			}
-			if len(end) > 0 { // it replaces the other lower bound, at which SQLite would stop
-				found.Next = end[0]
-				some = older.where("{time} >= ? AND ({time} > ? OR nid + 0 >= ?)", Millis(end[0].Ms), Millis(end[0].Ms), end[0].NID)
-			}
-		}
-		for _, c := range append(keys, changeConditions(tx, f)...) {
-			some = some.where(c.sql, c.args...)
-		}
-		found.Rows, err = some.rows(newestFirst, most+1)
-		if len(found.Rows) > most {
-			found.Rows = found.Rows[:most]
-			found.Next = positionOf(found.Rows[most-1])
-		}
-		return err
-	}))
-}
-
-// changeConditions returns the conditions for the namespace, the user and the text of f.
-func changeConditions(tx *gorm.DB, f config.ChangeFilter) (all []condition) {
-	if f.Namespace != "" {
-		all = append(all, isOneOf(tx, "tenant_id", TenantsOf(f.Namespace)))
-	}
-	if f.User != "" {
-		all = append(all, matches(tx, "src_user", f.User, true))
-	}
-	isMissed := func(r rune) bool { return r > '~' && unicode.ToUpper(r) != r || strings.ContainsRune(`"\<>&`, r) }
-	if f.Text != "" && !strings.ContainsFunc(f.Text, isMissed) { // SQL would miss other cases and escapes
-		has := dialectOf(tx).hasLower("@t", "data_id", "group_id", "src_user", "src_ip", "ext_info")
-		all = append(all, condition{has, []any{map[string]any{"t": f.Text}}})
-	}
-	return all
-}
-
-// ofKeys returns the conditions for the rows of these keys, and maybe others. If the rows are few, it finds them by the index
-// of keys, and otherwise leaves the order of reading to the indexes of times.
-func ofKeys(tx *gorm.DB, keys []config.Key) (_ []condition, few bool, err error) {
-	if len(keys) == 0 {
-		return nil, false, nil
-	}
-	column, values := "key_hash", make([]any, len(keys))
-	var s Checksum
-	for i, k := range keys {
-		if values[i] = s.KeyHash(k); isExternal(tx) {
-			column, values[i] = "data_id", k.DataID
-		}
-	}
-	var nids []int64
-	const limit = changesSearched / 2
-	if err = tx.Model(&HistoryRow{}).Where(column+" IN ?", values).Limit(limit).Pluck("nid", &nids).Error; len(nids) == limit {
-		return []condition{{fmt.Sprintf(dialectOf(tx).unindexed, column) + " IN ?", []any{values}}}, false, err
-	}
-	return []condition{{"nid IN " + IDList(append(nids, 0)), nil}}, true, err
 }
 
 // HistoryAfter implements config.Queries.

@@ -44,6 +44,11 @@ func (q Queries) List(ctx context.Context, f config.Filter) (page config.Page[*c
 	if err != nil {
 		return page, err
 	}
+	if isExternal(db) {
+		if db, err = withTenants(db); err != nil {
+			return page, done(err)
+		}
+	}
 	// One transaction, so that page and total are consistent.
 	err = db.Transaction(func(tx *gorm.DB) error {
 		var ids []int64
@@ -260,9 +265,7 @@ func (q Queries) HistoryRows(ctx context.Context, nids []int64) ([]*config.Histo
 
 // HistoryNext implements config.Queries.
 func (q Queries) HistoryNext(ctx context.Context, row *config.History) (*config.History, error) {
-	return q.one(ctx, oldestRow, func(tx *gorm.DB) historyRange {
-		return rangeOfVariant(tx, row.Key, row.GrayName).where("nid > ? AND publish_type = ?", row.NID, row.PublishType)
-	})
+	return q.one(ctx, oldestRow, func(tx *gorm.DB) historyRange { return rangeAfter(tx, row) })
 }
 
 // HistoryPrevious implements config.Queries.

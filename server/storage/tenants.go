@@ -39,7 +39,7 @@ func InDefault(db *gorm.DB, column string) string {
 	return compared(db, column, " IN ('"+TenantOld+"', '"+TenantNew+"')").sql
 }
 
-// inUseSetting is the name of the GORM setting that WithTenants uses to pass an inUse value to externalTenants.
+// inUseSetting is the name of the GORM setting that withTenants uses to pass an inUse value to externalTenants.
 const inUseSetting = "nacre:tenants"
 
 type inUse struct {
@@ -47,8 +47,8 @@ type inUse struct {
 	copies bool
 }
 
-// WithTenants returns db with the setting that queries for configurations in the default namespace need.
-func WithTenants(db *gorm.DB) (*gorm.DB, error) {
+// withTenants returns db with the setting that queries for configurations in the default namespace need.
+func withTenants(db *gorm.DB) (*gorm.DB, error) {
 	var found struct {
 		DefaultTenant *string
 		Old, New      bool

@@ -64,6 +64,15 @@ type Queries interface {
 	HistoryRow(ctx context.Context, nid int64) (*History, error)
 	// HistoryRows returns those of some rows that exist, with contents and ordered by NID. It doesn't set Shared or Displaced.
 	HistoryRows(ctx context.Context, nids []int64) ([]*History, error)
+	// HistoryContents returns those of some rows that exist, in any order and without Next. A row lacks its content if that is
+	// larger than maxSize bytes.
+	HistoryContents(ctx context.Context, nids []int64, maxSize int) ([]Revision, error)
+	// HistoryNextContents is like HistoryContents for at least the HistoryNext of each row. It doesn't set Shared or Displaced.
+	HistoryNextContents(ctx context.Context, rows []*History, maxSize int) ([]Revision, error)
+	// KeysWithHistory reports for each of these keys whether it has a row.
+	KeysWithHistory(ctx context.Context, keys []Key) (map[Key]bool, error)
+	// KeysWithRemoval reports for each of these keys whether Removals finds a row with the word.
+	KeysWithRemoval(ctx context.Context, keys []Key, word string) (map[Key]bool, error)
 	// HistoryPrevious returns the newest row of the configuration with this ID, nil if there is none.
 	HistoryPrevious(ctx context.Context, configID int64) (*History, error)
 	// HistoryNext returns the next newer row with the same key, publish type and gray name as the given row, or nil
@@ -267,7 +276,20 @@ func (q *openQueries) HistoryNext(ctx context.Context, row *History) (*History, 
 
 // Revisions implements Queries.
 func (q *openQueries) Revisions(ctx context.Context, key Key, before uint64, most int) ([]Revision, error) {
-	list, err := q.Queries.Revisions(ctx, key, before, most)
+	return q.openRevisions(q.Queries.Revisions(ctx, key, before, most))
+}
+
+// HistoryContents implements Queries.
+func (q *openQueries) HistoryContents(ctx context.Context, nids []int64, maxSize int) ([]Revision, error) {
+	return q.openRevisions(q.Queries.HistoryContents(ctx, nids, maxSize))
+}
+
+// HistoryNextContents implements Queries.
+func (q *openQueries) HistoryNextContents(ctx context.Context, rows []*History, maxSize int) ([]Revision, error) {
+	return q.openRevisions(q.Queries.HistoryNextContents(ctx, rows, maxSize))
+}
+
+func (q *openQueries) openRevisions(list []Revision, err error) ([]Revision, error) {
 	for i := range list {
 		err = cmp.Or(err, list[i].open(q.state.keys))
 	}

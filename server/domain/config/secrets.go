@@ -60,6 +60,24 @@ func (s *Secrets) HidesVersion(ctx context.Context, k Key, gray string, revision
 	return slices.ContainsFunc(removals, (*History).deletesSecret), err
 }
 
+// HidesNoVersion reports for each of these keys whether HidesVersion is false for all its versions. It takes one query, and more
+// only for deleted configurations.
+func (s *Secrets) HidesNoVersion(ctx context.Context, keys []Key) (map[Key]bool, error) {
+	removed, err := s.service.Queries.KeysWithRemoval(ctx, keys, TagSecret)
+	if err != nil {
+		return nil, err
+	}
+	isOpen := make(map[Key]bool, len(keys))
+	for _, k := range keys {
+		hides, err := s.HidesVersions(ctx, k)
+		if err != nil {
+			return nil, err
+		}
+		isOpen[k] = !hides && !removed[k]
+	}
+	return isOpen, nil
+}
+
 // Rules returns the rules that find secrets.
 func (s *Secrets) Rules() *mask.Rules { return s.service.opts.Secrets }
 

@@ -6,7 +6,7 @@ import "context"
 // canary, it is the formal content. A side is nil if there was no content. `known` is false if one is no longer stored.
 func (vs *Versions) Sides(ctx context.Context, h *History) (sides [2]*Version, known bool, err error) {
 	held := func(row *History, revision uint64) *Version {
-		return &Version{GrayName: row.GrayName, Revision: revision, After: vs.BodyOf(row)}
+		return &Version{Key: h.Key, GrayName: row.GrayName, Revision: revision, After: vs.BodyOf(row)}
 	}
 	current := vs.state.Get(h.Key)
 	switch {

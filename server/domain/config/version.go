@@ -121,7 +121,7 @@ func (vs *Versions) List(ctx context.Context, key Key, before uint64, most int) 
 			return nil, err
 		}
 		if !known { // `before` may refer to a version without a history row
-			_, older, err := vs.unrecorded(ctx, key, earlier)
+			_, older, err := vs.unrecorded(ctx, key, earlier, nil)
 			if err != nil {
 				return nil, err
 			}
@@ -148,7 +148,11 @@ func (vs *Versions) List(ctx context.Context, key Key, before uint64, most int) 
 	if before != 0 && len(rows) >= most {
 		return list, nil
 	}
-	newer, older, err := vs.unrecorded(ctx, key, earlier)
+	var ends []HistoryEnds
+	if before == 0 && len(rows) < most {
+		ends = endsOf(rows)
+	}
+	newer, older, err := vs.unrecorded(ctx, key, earlier, ends)
 	if err != nil {
 		return nil, err
 	}
@@ -214,11 +218,12 @@ func (i *Item) createdBy(row *History, newest bool) *Body {
 // unrecorded returns the versions that have no history row of their own. `newer` is listed before all history rows.
 // It contains current contents that were written by another program or imported after the newest row. `older` is
 // listed after all history rows, newest first. It contains the contents replaced by the oldest known changes, and
-// current contents without any history rows.
-func (vs *Versions) unrecorded(ctx context.Context, key Key, current *Item) (newer, older []Version, err error) {
-	ends, err := vs.queries.HistoryEnds(ctx, key)
-	if err != nil {
-		return nil, nil, err
+// current contents without any history rows. If `ends` is nil, it reads them from the database.
+func (vs *Versions) unrecorded(ctx context.Context, key Key, current *Item, ends []HistoryEnds) (newer, older []Version, err error) {
+	if ends == nil {
+		if ends, err = vs.queries.HistoryEnds(ctx, key); err != nil {
+			return nil, nil, err
+		}
 	}
 	newest := uint64(0)
 	for _, e := range ends {
@@ -264,6 +269,20 @@ func (vs *Versions) unrecorded(ctx context.Context, key Key, current *Item) (new
 		return cmp.Or(cmp.Compare(b.Revision, a.Revision), cmp.Compare(a.GrayName, b.GrayName))
 	})
 	return newer, older, nil
+}
+
+// endsOf is like Queries.HistoryEnds for all rows of a configuration, newest first. The result is never nil.
+func endsOf(rows []Revision) []HistoryEnds {
+	ends := []HistoryEnds{}
+	at := make(map[string]int)
+	for _, r := range rows {
+		if _, seen := at[r.GrayName]; !seen {
+			at[r.GrayName] = len(ends)
+			ends = append(ends, HistoryEnds{Newest: r.History})
+		}
+		ends[at[r.GrayName]].Oldest = r
+	}
+	return ends
 }
 
 // replaced returns the version that the row's change replaced, without its content.

@@ -221,10 +221,6 @@ func (m *DB) Queries() config.Queries {
 			<-slots
 			return err
 		}
-		db, err := storage.WithTenants(m.lists.WithContext(ctx))
-		if err != nil {
-			return nil, nil, done(err)
-		}
-		return db, done, nil
+		return m.lists.WithContext(ctx), done, nil
 	}}
 }

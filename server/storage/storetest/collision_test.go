@@ -68,6 +68,7 @@ func TestImportedHistoryWithCollidingRevisions(t *testing.T) {
 			for _, s := range tt.later {
 				b.publish(t, config.PublishRequest{Key: k, Content: []byte(s)})
 			}
+			checkSidesOfAll(t, b.Service, 100)
 			for _, size := range []int{1, 2, 3, 100} {
 				var got []string
 				var all []config.Version

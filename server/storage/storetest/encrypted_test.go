@@ -58,6 +58,7 @@ func TestReconcileEncryptedRowsFindsOnlyExternalChanges(t *testing.T) {
 			}
 		}
 	}
+	checkSidesOfAll(t, s, len("ours: a"))
 	var n int
 	if err := db.QueryRow("SELECT COUNT(*) FROM config_info WHERE content LIKE '%ours%' OR encrypted_data_key NOT LIKE 'nacre:%'").Scan(&n); err != nil || n != 0 {
 		t.Errorf("%d rows are in clear, %v", n, err)

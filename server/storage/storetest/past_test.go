@@ -330,6 +330,7 @@ func checkRandomHistory(rt *rapid.T, n *node, start uint64) {
 	for _, k := range keys {
 		checkVersions(rt, n, k, all[k])
 	}
+	checkSidesOfAll(rt, n.Service, 1<<20)
 	checkDeleted(rt, n, keys)
 	checkDigests(rt, n, digests)
 }

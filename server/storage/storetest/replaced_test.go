@@ -80,6 +80,7 @@ func TestNacosHistoryCanBeListedAndRestored(t *testing.T) {
 	check(15, append([]string{"beside", "ours"}, old...)...)
 	n.publish(t, config.PublishRequest{Key: k, Content: []byte("ours again"), Attributes: config.Attributes{Type: "yaml"}, Keep: config.FieldTags})
 	check(1, append([]string{"ours again", "beside", "ours"}, old...)...)
+	checkSidesOfAll(t, n.Service, 100)
 	list, err := n.Versions.List(t.Context(), k, 0, 10)
 	if err != nil {
 		t.Fatal(err)

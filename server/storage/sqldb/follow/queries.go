@@ -98,6 +98,34 @@ func (q *queries) HistoryRows(ctx context.Context, nids []int64) ([]*config.Hist
 	})
 }
 
+// HistoryContents implements config.Queries.
+func (q *queries) HistoryContents(ctx context.Context, nids []int64, maxSize int) ([]config.Revision, error) {
+	return with(ctx, q, func(ctx context.Context, to config.Queries) ([]config.Revision, error) {
+		return to.HistoryContents(ctx, nids, maxSize)
+	})
+}
+
+// HistoryNextContents implements config.Queries.
+func (q *queries) HistoryNextContents(ctx context.Context, rows []*config.History, maxSize int) ([]config.Revision, error) {
+	return with(ctx, q, func(ctx context.Context, to config.Queries) ([]config.Revision, error) {
+		return to.HistoryNextContents(ctx, rows, maxSize)
+	})
+}
+
+// KeysWithHistory implements config.Queries.
+func (q *queries) KeysWithHistory(ctx context.Context, keys []config.Key) (map[config.Key]bool, error) {
+	return with(ctx, q, func(ctx context.Context, to config.Queries) (map[config.Key]bool, error) {
+		return to.KeysWithHistory(ctx, keys)
+	})
+}
+
+// KeysWithRemoval implements config.Queries.
+func (q *queries) KeysWithRemoval(ctx context.Context, keys []config.Key, word string) (map[config.Key]bool, error) {
+	return with(ctx, q, func(ctx context.Context, to config.Queries) (map[config.Key]bool, error) {
+		return to.KeysWithRemoval(ctx, keys, word)
+	})
+}
+
 // HistoryPrevious implements config.Queries.
 func (q *queries) HistoryPrevious(ctx context.Context, configID int64) (*config.History, error) {
 	return with(ctx, q, func(ctx context.Context, to config.Queries) (*config.History, error) {

@@ -3,6 +3,7 @@ package activityview
 import (
 	"cmp"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -16,6 +17,7 @@ import (
 	"github.com/nacre-server/nacre/views/publish"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/configview"
+	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 	"github.com/nacre-server/nacre/web/console/page/rollout"
 )
 
@@ -137,6 +139,16 @@ func (b builder) versionLink(v *ops.Version) views.Link {
 		return views.Link{Href: page.ConfigURL(v.Key, page.TabHistory), Text: b.w.ViewHistory}
 	}
 	return views.Link{Href: page.PathVersion + page.KeyQuery(v.Key, "v", page.VersionID(v.Revision, v.GrayName)), Text: b.w.ViewVersion}
+}
+
+// mayBeOutsideNames reports whether one of the words may be in a namespace's name or in the description of a change, such as "Deleted".
+// The database doesn't find these words.
+func (b builder) mayBeOutsideNames(words []string) bool {
+	w := history.TextsIn(b.Words)
+	known := outcomeview.NewVocabulary(b.Request,
+		w.Published, w.Changed, w.Removed, w.Restored, w.Imported, w.Cloned, w.Promoted, w.Undone, w.Reverted, w.SetChanged,
+		w.CanaryStarted, w.CanaryChanged, w.CanaryEnded, b.w.PromotedFrom, b.w.Configs, b.w.Request)
+	return slices.ContainsFunc(words, known.MayHave)
 }
 
 // ChangeKind returns the icon and description of a change.

@@ -15,8 +15,6 @@ import (
 const (
 	maxSearchedVersions = 500
 	maxSearchedBytes    = 8 << 20
-	// maxBatch is the number of rows whose outcomes are read at once.
-	maxBatch = 100
 )
 
 // HistoryQuery selects a page of a file's history.
@@ -81,22 +79,24 @@ func (s *rowSearch) filterHistory(p *HistoryPage) error {
 	p.Found = nil
 	s.comparesLarge, s.limit = true, len(rows)
 	var last *ops.Version
-	var matches []bool // of the first rows
-	for i := range rows {
-		if changes := rows[i].Changes; changes != nil {
-			isDone := len(p.Found) >= PageSize || i == len(matches) && s.comparedBytes >= maxSearchedBytes
-			if isDone && last != nil && last.Revision != changes[0].Revision {
+	candidates := s.prepare(rows)
+	if s.err != nil {
+		return s.err
+	}
+	for i := range candidates {
+		c := &candidates[i]
+		if c.Changes != nil {
+			isDone := len(p.Found) >= PageSize || c.isSkipped
+			if isDone && last != nil && last.Revision != c.Changes[0].Revision {
 				p.Last = last
 				break
 			}
-			last = &changes[0]
+			last = &c.Changes[0]
 		}
-		if i == len(matches) {
-			if matches = append(matches, s.match(rows[i:min(i+s.batchSize(), len(rows))])...); s.err != nil {
-				return s.err
-			}
+		if c.isOpen {
+			s.decide(c)
 		}
-		if matches[i] {
+		if c.matches {
 			p.Found = append(p.Found, rows[i])
 		}
 	}
@@ -109,14 +109,6 @@ func (s *rowSearch) filterHistory(p *HistoryPage) error {
 		p.Searched = i18n.Fill(s.w.Searched, s.minute(p.Last.AtMs))
 	}
 	return nil
-}
-
-// batchSize returns how many more rows fit into maxSearchedBytes, judging by those that were compared.
-func (s *rowSearch) batchSize() int {
-	if s.comparedBytes == 0 {
-		return 1
-	}
-	return min(max((maxSearchedBytes-s.comparedBytes)*s.compared/s.comparedBytes, 1), maxBatch)
 }
 
 // Versions returns about `size` versions of a file below the revision `before`, newest first.

@@ -2,6 +2,7 @@ package activityview
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/search"
 	"github.com/nacre-server/nacre/server/ops"
 	views "github.com/nacre-server/nacre/views/activity"
 	"github.com/nacre-server/nacre/views/components"
@@ -28,11 +30,9 @@ const (
 // difference is what a change did to a content, with all secrets hidden.
 type difference struct {
 	diff.KeyChanges
-	// added and removed count lines. They are set only if no key has changed.
-	added, removed int
-	created        bool
-	typ            format.Type
-	before, after  []byte
+	created       bool
+	typ           format.Type
+	before, after []byte
 	// listsBefore and listsAfter are nil until lengths needs them.
 	listsBefore, listsAfter map[string]int
 }
@@ -42,33 +42,60 @@ type direction bool
 
 const forwards, backwards direction = false, true
 
-func createsFile(v *ops.Version) bool { return v.Op == config.OpInsert && v.GrayName == "" }
-
-// contentsOf returns a file's content before and after the version `v`. It needs no database query if `v` created the file
-// and is still current. This matters because a search in the activity feed compares hundreds of such files after an import.
-func (b builder) contentsOf(v *ops.Version) (before, after *ops.Body, known bool, _ error) {
-	now := b.Published(v.Key)
-	// The times are compared too, because a revision isn't unique in an imported history. They are compared in seconds,
-	// because some databases store no milliseconds.
-	isCurrent := now != nil && now.Revision == v.Revision && now.ModifiedMs/1000 == v.AtMs/1000
-	if isCurrent && createsFile(v) {
-		return nil, &ops.Body{Attributes: now.Attributes, Content: now.Content}, true, nil
-	}
-	return b.Ops.Activity.Contents(b.Ctx.UserContext(), b.Caller(), v.NID)
+// edits returns the changes that created no file. A row shows neither the keys nor the lines of a new file.
+func edits(changes []ops.Version) []ops.Version {
+	return slices.DeleteFunc(slices.Clone(changes), func(v ops.Version) bool { return v.Op == config.OpInsert && v.GrayName == "" })
 }
 
-// compare returns the difference that a history row made. It is empty if the contents are large or no longer stored.
-func (b builder) compare(v *ops.Version, way direction) (d difference, _ error) {
-	if v.NID == 0 || v.Op == config.OpDelete {
-		return d, nil
+// comparison has the contents of a change. They are zero if they are large or no longer stored.
+type comparison struct {
+	ops.ChangeContents
+	// forwards is nil until the contents have been compared.
+	forwards *difference
+}
+
+func hasContents(v *ops.Version) bool { return v.NID != 0 && v.Op != config.OpDelete }
+
+func (b builder) maxSize() int {
+	if b.comparesLarge {
+		return math.MaxInt32
 	}
-	before, after, known, err := b.contentsOf(v)
-	was := cmp.Or(before, &ops.Body{})
-	if err != nil || !known {
-		return d, err
+	return maxSummarized
+}
+
+// loadContents reads the contents of those changes that haven't been read yet, all at once.
+func (b builder) loadContents(changes []ops.Version) error {
+	wanted := make(map[int64]search.Clues)
+	for i := range changes {
+		if v := &changes[i]; hasContents(v) && b.comparisons[v.NID] == nil {
+			wanted[v.NID] = search.Clues{}
+			b.comparisons[v.NID] = &comparison{}
+		}
 	}
-	if !b.comparesLarge && max(was.Content.Size(), after.Content.Size()) > maxSummarized {
-		return d, nil
+	return b.loadMatching(wanted)
+}
+
+// loadMatching reads the contents of the changes with these IDs, unless their clues rule them out.
+func (b builder) loadMatching(wanted map[int64]search.Clues) error {
+	found, err := b.Ops.Activity.ContentsOfAll(b.Ctx.UserContext(), b.Caller(), wanted, b.maxSize())
+	for nid, contents := range found {
+		b.comparisons[nid] = &comparison{ChangeContents: contents}
+	}
+	return err
+}
+
+// compare returns the difference that a change made. It is empty unless the contents have been loaded.
+func (b builder) compare(v *ops.Version, way direction) *difference {
+	c := b.comparisons[v.NID]
+	if c == nil || c.After == nil {
+		return &difference{}
+	}
+	was, after := cmp.Or(c.Before, &ops.Body{}), c.After
+	if max(was.Content.Size(), after.Content.Size()) > b.maxSize() { // a search has loaded them
+		return &difference{}
+	}
+	if way == forwards && c.forwards != nil {
+		return c.forwards
 	}
 	left, right := b.Ops.Configs.Sides(b.Caller(), ops.Lens{}, was.Content, after.Content)
 	typ := format.Type(cmp.Or(was.Type, after.Type))
@@ -78,12 +105,12 @@ func (b builder) compare(v *ops.Version, way direction) (d difference, _ error) 
 	if way == backwards {
 		left, right = right, left
 	}
-	d.created, d.typ, d.before, d.after = before == nil, typ, left, right
-	if d.KeyChanges, err = diff.Keys(typ, left, right); err != nil || d.Empty() { // a content need not have keys
-		lines := diff.Lines(left, right, diff.Options{})
-		d.added, d.removed = lines.Added, lines.Removed
+	d := &difference{created: c.Before == nil, typ: typ, before: left, after: right}
+	d.KeyChanges, _ = diff.Keys(typ, left, right) // a content need not have keys
+	if way == forwards {
+		c.forwards = d
 	}
-	return d, nil
+	return d
 }
 
 // keys returns the changed, added and removed keys in `d`, for display in a feed row. It returns nil for a new file.
@@ -185,22 +212,23 @@ func (b builder) summarize(r *views.Row, changes []ops.Version) error {
 func (b builder) addKeys(r *views.Row, changes []ops.Version, way direction) error {
 	var keys []views.Key
 	seen := make(map[[2]string]bool)
+	changes, isSingle := edits(changes), len(changes) == 1
+	if err := b.loadContents(changes); err != nil {
+		return err
+	}
 	for i := range changes {
-		if createsFile(&changes[i]) { // a row shows neither the keys nor the lines of a new file
-			continue
-		}
-		d, err := b.compare(&changes[i], way)
-		if err != nil {
-			return err
-		}
-		for _, k := range b.keys(&d) {
+		d := b.compare(&changes[i], way)
+		for _, k := range b.keys(d) {
 			if id := [2]string{k.Name, k.Value.Text()}; !seen[id] {
 				seen[id] = true
 				keys = append(keys, k)
 			}
 		}
-		if len(changes) == 1 && d.added+d.removed > 0 && !d.created {
-			r.Delta = i18n.Fill(history.TextsIn(b.Words).LinesPlusMinus, b.Count(d.added), b.Count(d.removed))
+		if !isSingle || !d.Empty() || d.created {
+			continue
+		}
+		if lines := diff.Lines(d.before, d.after, diff.Options{}); lines.Added+lines.Removed > 0 {
+			r.Delta = i18n.Fill(history.TextsIn(b.Words).LinesPlusMinus, b.Count(lines.Added), b.Count(lines.Removed))
 		}
 	}
 	if b.isSearched != nil && len(keys) > maxKeys {

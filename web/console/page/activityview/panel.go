@@ -228,7 +228,7 @@ func (p *panel) searchNamesFirst(names context.Context, size int) (ops.ActivityP
 			p.period.Set("match", matchNames)
 			return found, err
 		}
-		p.search.names = nil
+		p.search.names, p.search.needsContents = nil, len(found.Rows) == 0 && !p.mayBeOutsideNames(p.search.words)
 	}
 	p.period.Set("match", matchAll)
 	return p.page(p.query, size)

@@ -38,9 +38,13 @@ type builder struct {
 	isSearched func(key string) bool
 	// comparesLarge lifts the limit maxSummarized.
 	comparesLarge bool
+	// comparisons has the changes whose contents have been read, by the ID of their history row.
+	comparisons map[int64]*comparison
 }
 
-func newBuilder(r *page.Request) builder { return builder{Request: r, w: views.TextsIn(r.Words)} }
+func newBuilder(r *page.Request) builder {
+	return builder{Request: r, w: views.TextsIn(r.Words), comparisons: make(map[int64]*comparison)}
+}
 
 // Rows returns the rows for views/activity.List, in the same order.
 func Rows(r *page.Request, rows []ops.ActivityRow) ([]views.Row, error) {
@@ -50,6 +54,15 @@ func Rows(r *page.Request, rows []ops.ActivityRow) ([]views.Row, error) {
 
 // rows also returns the outcome of each row that is a change.
 func (b builder) rows(rows []ops.ActivityRow) ([]views.Row, []ops.Outcome, error) {
+	var summarized []ops.Version
+	for i := range rows {
+		if showsKeys(&rows[i]) {
+			summarized = append(summarized, edits(authored(&rows[i]))...)
+		}
+	}
+	if err := b.loadContents(summarized); err != nil {
+		return nil, nil, err
+	}
 	out := make([]views.Row, len(rows))
 	for i := range rows {
 		x := &rows[i]
@@ -58,9 +71,7 @@ func (b builder) rows(rows []ops.ActivityRow) ([]views.Row, []ops.Outcome, error
 		if x.Changes != nil && x.Burst == nil {
 			b.addUndoLinks(&out[i], x)
 		}
-		isRelease := len(x.Changes) > 1 && x.Changes[0].Origin.DataID != ""
-		hasFewFiles := len(x.Changes) > 0 && len(x.Changes) <= maxSummarizedFiles
-		if !hasFewFiles || isRelease {
+		if !showsKeys(x) {
 			continue
 		}
 		if err := b.summarize(&out[i], authored(x)); err != nil {
@@ -72,6 +83,13 @@ func (b builder) rows(rows []ops.ActivityRow) ([]views.Row, []ops.Outcome, error
 	}
 	outcomes, err := b.addOutcomes(out, rows)
 	return out, outcomes, err
+}
+
+// showsKeys reports whether a row lists the keys that have changed.
+func showsKeys(x *ops.ActivityRow) bool {
+	isRelease := len(x.Changes) > 1 && x.Changes[0].Origin.DataID != ""
+	hasFewFiles := len(x.Changes) > 0 && len(x.Changes) <= maxSummarizedFiles
+	return hasFewFiles && !isRelease
 }
 
 // outline returns the parts of a row that need no database.

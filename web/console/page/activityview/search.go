@@ -1,6 +1,7 @@
 package activityview
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -11,6 +12,8 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/search"
 	"github.com/nacre-server/nacre/server/ops"
 	views "github.com/nacre-server/nacre/views/activity"
+	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 )
 
 // maxCompared is the number of changes whose keys and outcomes one page reads for a search.
@@ -20,8 +23,9 @@ const maxCompared = 300
 // reveal hidden values. It queries the database only for the keys and outcomes of changes.
 type rowSearch struct {
 	builder
-	matcher  search.RecordMatcher
-	hasWords bool
+	matcher search.RecordMatcher
+	// words are those to find and those to exclude.
+	words []string
 	// key is the operand of "key:", or "".
 	key string
 	// limit is the number of changes whose keys and outcomes one page reads.
@@ -33,12 +37,17 @@ type rowSearch struct {
 	// names is set while the search looks only at the names, authors and comments of changes. It ends when that has taken
 	// too long.
 	names context.Context
+	// needsContents means that the names have been searched without a result, so that older changes are only worth reading as long
+	// as their contents are compared.
+	needsContents bool
 	searchProgress
 }
 
 // searchProgress is the state of a search within one page.
 type searchProgress struct {
 	compared, comparedBytes int
+	// lastRevision is that of the last version that comparedBytes includes.
+	lastRevision uint64
 	// completeTo is the last change that was searched in full. If isPartial is set, older ones have been searched only by
 	// their outlines.
 	completeTo config.ChangePosition
@@ -61,7 +70,7 @@ func (b builder) parseSearch(text string, q *ops.ActivityQuery) (*rowSearch, err
 		return nil, nil
 	}
 	s := &rowSearch{
-		builder: b, matcher: search.NewRecordMatcher(terms), hasWords: len(terms.Terms.Words)+len(terms.Not.Words) > 0,
+		builder: b, matcher: search.NewRecordMatcher(terms), words: slices.Concat(terms.Terms.Words, terms.Not.Words),
 		needsKeys: terms.Key+terms.Value != "" || len(terms.Not.Words) > 0, key: terms.Key, limit: maxCompared,
 	}
 	if !s.needsKeys {
@@ -106,68 +115,163 @@ func (s *rowSearch) LimitReached() bool {
 	if s.names != nil {
 		return s.names.Err() != nil
 	}
-	return s.isPartial && s.needsKeys || s.err != nil
+	return s.isPartial && (s.needsKeys || s.needsContents) || s.err != nil
 }
 
 // Keep implements ops.RowSearch.
 func (s *rowSearch) Keep(rows []ops.ActivityRow) (kept []ops.ActivityRow) {
-	for i, matches := range s.match(rows) {
-		if matches {
+	candidates := s.prepare(rows)
+	// Two changes in a row of one file share a content, so they are compared one after the other.
+	byFile := make(map[config.Key][]*candidate)
+	for i := range candidates {
+		if c := &candidates[i]; c.isOpen {
+			byFile[c.Changes[0].Key] = append(byFile[c.Changes[0].Key], c)
+		}
+	}
+	for _, ofFile := range byFile {
+		for _, c := range ofFile {
+			s.decide(c)
+		}
+	}
+	for i := range candidates {
+		if candidates[i].matches {
 			kept = append(kept, rows[i])
 		}
 	}
 	return kept
 }
 
-// match reports for each row whether it matches. It reads keys and outcomes only for the changes that may match because of them.
-func (s *rowSearch) match(rows []ops.ActivityRow) []bool {
-	matches := make([]bool, len(rows))
-	var open []ops.ActivityRow
-	var shown []views.Row
-	var indexes []int
-	for i := range rows {
-		x := &rows[i]
-		row := s.outline(x)
-		verdict := s.matcher.Match(s.record(x, &row))
-		isDecided := x.Changes == nil || s.names != nil || !verdict.IsOpen()
-		switch {
-		case isDecided:
-			matches[i] = verdict.Matches()
-		case s.compared >= s.limit:
-			s.isPartial = true
-		default:
-			s.compared += len(comparedOf(x))
-			open, shown, indexes = append(open, *x), append(shown, row), append(indexes, i)
-		}
-		if x.Changes != nil && !s.isPartial {
-			s.completeTo = x.ChangePosition
-		}
-	}
-	if s.hasWords && s.err == nil {
-		_, s.err = s.addOutcomes(shown, open)
-	}
-	for _, n := range orderByFile(open) {
-		r := s.record(&open[n], &shown[n])
-		if s.err == nil {
-			s.err = s.addSettings(r, &open[n])
-		}
-		matches[indexes[n]] = s.matcher.Match(r).Matches()
-	}
-	return matches
+// candidate is a row that is being searched.
+type candidate struct {
+	*ops.ActivityRow
+	shown   views.Row
+	matches bool
+	// isOpen means that the keys of the change decide whether it matches. isSkipped means that they would, but the search has
+	// reached its limit.
+	isOpen, isSkipped bool
+	clues             search.Clues
 }
 
-// orderByFile returns the indexes of changes, with those of one file next to each other. Two changes in a row share a
-// content, which package memo then parses only once.
-func orderByFile(changes []ops.ActivityRow) (order []int) {
-	byFile := make(map[config.Key][]int)
+// prepare searches the outlines of rows. For the changes that this leaves open, it reads the outcomes and the contents that may
+// have the search terms.
+func (s *rowSearch) prepare(rows []ops.ActivityRow) []candidate {
+	candidates := make([]candidate, len(rows))
+	var open []*candidate
+	for i := range rows {
+		c := &candidates[i]
+		c.ActivityRow, c.shown = &rows[i], s.outline(&rows[i])
+		verdict := s.matcher.Match(s.record(c))
+		isDecided := c.Changes == nil || s.names != nil || !verdict.IsOpen()
+		switch {
+		case isDecided:
+			c.matches = verdict.Matches()
+		case s.isUsedUp(c.ActivityRow):
+			c.isSkipped, s.isPartial = true, true
+		default:
+			c.isOpen, open = true, append(open, c)
+			s.count(c.ActivityRow)
+		}
+		if c.Changes != nil && !s.isPartial {
+			s.completeTo = c.ChangePosition
+		}
+	}
+	if s.err == nil {
+		s.err = s.readOutcomes(open)
+	}
+	if s.err == nil {
+		s.err = s.readContents(open)
+	}
+	return candidates
+}
+
+// isUsedUp reports whether the search has compared too much to compare x, too. It doesn't stop between versions with the same
+// revision, because a page of a file's history can't.
+func (s *rowSearch) isUsedUp(x *ops.ActivityRow) bool {
+	return s.compared >= s.limit || s.comparedBytes >= maxSearchedBytes && x.Changes[0].Revision != s.lastRevision
+}
+
+// count adds a change to the work of the search, whether its contents will be parsed or not. Otherwise, the point at which the search
+// stops would depend on secrets.
+func (s *rowSearch) count(x *ops.ActivityRow) {
+	s.compared += len(comparedOf(x))
+	if v := &x.Changes[0]; s.comparesLarge {
+		s.comparedBytes += 2 * int(v.Size) // the content before the change is about as large
+		s.lastRevision = v.Revision
+	}
+}
+
+// readOutcomes adds their outcome to the changes for which it may have one of the words. That takes several queries for each file.
+func (s *rowSearch) readOutcomes(open []*candidate) error {
+	if len(s.words) == 0 || len(open) == 0 {
+		return nil
+	}
+	oldest := slices.MinFunc(open, func(a, b *candidate) int { return cmp.Compare(a.Ms, b.Ms) })
+	mayHaveTrouble, err := s.Ops.Outcomes.MayHaveTrouble(s.Ctx.UserContext(), s.Caller(), oldest.Ms)
+	if err != nil {
+		return err
+	}
+	usual := outcomeview.UsualWords(s.Request)
+	isWordUsual := slices.ContainsFunc(s.words, usual.MayHave)
+	mayHaveWord := func(v ops.Version) bool {
+		return isWordUsual || mayHaveTrouble(&v) || usual.MayHaveFor(v.Key, s.words)
+	}
+	var wanted []*candidate
+	var shown []views.Row
+	var rows []ops.ActivityRow
+	for _, c := range open {
+		if slices.ContainsFunc(c.Changes, mayHaveWord) || c.Story != nil {
+			wanted, shown, rows = append(wanted, c), append(shown, c.shown), append(rows, *c.ActivityRow)
+		}
+	}
+	if wanted == nil {
+		return nil
+	}
+	_, err = s.addOutcomes(shown, rows)
+	for i, c := range wanted {
+		c.shown = shown[i]
+	}
+	return err
+}
+
+// readContents reads the contents of the changes in which the search terms may be.
+func (s *rowSearch) readContents(open []*candidate) error {
+	w := &s.Words.Parts
+	labels := strings.Join([]string{
+		w.KeyAdded, w.KeyRemoved, i18n.Fill(w.MoreChanges, "2"), i18n.Fill(s.w.Entries, "1"), i18n.Fill(s.w.Entries, "2"),
+	}, " ")
+	wanted := make(map[int64]search.Clues)
+	for _, c := range open {
+		changes := comparedOf(c.ActivityRow)
+		c.clues = s.matcher.Clues(s.record(c), labels, len(changes) == 1)
+		for i := range changes {
+			if hasContents(&changes[i]) {
+				wanted[changes[i].NID] = c.clues
+			}
+		}
+	}
+	return s.loadMatching(wanted)
+}
+
+// decide searches the keys of an open change.
+func (s *rowSearch) decide(c *candidate) {
+	r := s.record(c)
+	changes := comparedOf(c.ActivityRow)
 	for i := range changes {
-		k := changes[i].Changes[0].Key
-		byFile[k] = append(byFile[k], i)
+		if s.isWorthComparing(&changes[i], c.clues) {
+			s.addSettings(r, s.compare(&changes[i], forwards))
+		}
 	}
-	for _, indexes := range byFile {
-		order = append(order, indexes...)
+	c.matches, c.isOpen = s.matcher.Match(r).Matches(), false
+}
+
+// isWorthComparing reports whether the contents of a change may have the search terms outside their secrets. Without this test, a
+// search for a part of a secret would always take longer than others.
+func (s *rowSearch) isWorthComparing(v *ops.Version, clues search.Clues) bool {
+	c := s.comparisons[v.NID]
+	if c == nil || c.After == nil {
+		return false
 	}
-	return order
+	return clues.MayBeIn(cmp.Or(c.Before, &ops.Body{}).Content.MaskedToRead(), c.After.Content.MaskedToRead())
 }
 
 // comparedOf returns the changes of a row whose keys are searched.
@@ -176,7 +280,8 @@ func comparedOf(x *ops.ActivityRow) []ops.Version {
 	return changes[:min(len(changes), maxMembers)]
 }
 
-func (s *rowSearch) record(x *ops.ActivityRow, row *views.Row) *search.Record {
+func (s *rowSearch) record(c *candidate) *search.Record {
+	x, row := c.ActivityRow, &c.shown
 	r := &search.Record{By: row.Author, AtMs: x.Ms, Texts: textsOf(row)}
 	r.Namespace, r.Group = x.Place()
 	r.Texts = append(r.Texts, r.Group)
@@ -194,24 +299,15 @@ func (s *rowSearch) record(x *ops.ActivityRow, row *views.Row) *search.Record {
 }
 
 // addSettings adds all keys that a change has touched, also those that its row only counts.
-func (s *rowSearch) addSettings(r *search.Record, x *ops.ActivityRow) error {
-	changes := comparedOf(x)
-	for i := range changes {
-		d, err := s.compare(&changes[i], forwards)
-		if err != nil {
-			return err
-		}
-		s.comparedBytes += len(d.before) + len(d.after)
-		for _, k := range slices.Concat(d.Changed, d.Added, d.Removed) {
-			for _, value := range [...]string{k.Before, k.After} {
-				r.Settings = append(r.Settings, search.Setting{Key: k.Key, Value: string(mask.Blank([]byte(value)))})
-			}
-		}
-		for _, k := range s.keys(&d) {
-			r.Texts = append(r.Texts, k.Name+" "+k.Change)
+func (s *rowSearch) addSettings(r *search.Record, d *difference) {
+	for _, k := range slices.Concat(d.Changed, d.Added, d.Removed) {
+		for _, value := range [...]string{k.Before, k.After} {
+			r.Settings = append(r.Settings, search.Setting{Key: k.Key, Value: string(mask.Blank([]byte(value)))})
 		}
 	}
-	return nil
+	for _, k := range s.keys(d) {
+		r.Texts = append(r.Texts, k.Name+" "+k.Change)
+	}
 }
 
 func textsOf(r *views.Row) []string {
