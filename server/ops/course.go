@@ -62,6 +62,9 @@ func (o Configs) readHistory(k config.Key) *historyReader {
 	return &historyReader{versions: &o.d.Configs.Versions, key: k}
 }
 
+// firstRows is how many rows a historyReader reads first. They cover the outcomes on the first page of a file's history.
+const firstRows = 32
+
 // at returns row i. It is nil outside the history, and after an error.
 func (h *historyReader) at(ctx context.Context, i int) *config.Version {
 	for i >= len(h.rows) && !h.complete {
@@ -69,7 +72,7 @@ func (h *historyReader) at(ctx context.Context, i int) *config.Version {
 		if n := len(h.rows); n > 0 {
 			before = h.rows[n-1].Revision
 		}
-		size := min(max(16, 3*len(h.rows)), 4000)
+		size := min(max(firstRows, 3*len(h.rows)), 4000)
 		var page []config.Version
 		page, h.err = h.versions.List(ctx, h.key, before, size)
 		h.rows = append(h.rows, page...)

@@ -145,7 +145,11 @@ func (vs *Versions) List(ctx context.Context, key Key, before uint64, most int) 
 	for i := range rows {
 		list[i] = rows[i].createdVersion(current)
 	}
-	if before != 0 && len(rows) >= most {
+	isListed := func(v Version) bool {
+		return slices.ContainsFunc(list, func(k Version) bool { return k.GrayName == v.GrayName && k.Live })
+	}
+	lacksCurrent := before == 0 && len(slices.DeleteFunc(earlier.versions(), isListed)) > 0
+	if len(rows) >= most && !lacksCurrent {
 		return list, nil
 	}
 	var ends []HistoryEnds
@@ -157,10 +161,7 @@ func (vs *Versions) List(ctx context.Context, key Key, before uint64, most int) 
 		return nil, err
 	}
 	if before == 0 {
-		newer = slices.DeleteFunc(newer, func(v Version) bool {
-			return slices.ContainsFunc(list, func(k Version) bool { return k.GrayName == v.GrayName && k.Live })
-		})
-		list = append(newer, list...)
+		list = append(slices.DeleteFunc(newer, isListed), list...)
 	}
 	if len(rows) < most {
 		if i := slices.IndexFunc(older, func(v Version) bool { return v.Revision == before }); i >= 0 {
