@@ -54,6 +54,25 @@ type comparison struct {
 	forwards *difference
 }
 
+// Limits of parsedFile, in texts and in their bytes.
+const maxParsed, maxParsedBytes = 32, 512 << 10
+
+// parsedFile has the parsed contents of the file that is being compared, because the content before a change is also the one after
+// the previous change.
+type parsedFile struct {
+	key      config.Key
+	contents *format.Contents
+}
+
+// of returns the contents for one comparison of k. It drops them if they are of another file, or have grown too large.
+func (p *parsedFile) of(k config.Key) *format.Contents {
+	isFull := p.contents != nil && (p.contents.Len() >= maxParsed || p.contents.Size() >= maxParsedBytes)
+	if p.key != k || isFull {
+		p.key, p.contents = k, new(format.Contents)
+	}
+	return p.contents
+}
+
 func hasContents(v *ops.Version) bool { return v.NID != 0 && v.Op != config.OpDelete }
 
 func (b builder) maxSize() int {
@@ -97,7 +116,8 @@ func (b builder) compare(v *ops.Version, way direction) *difference {
 	if way == forwards && c.forwards != nil {
 		return c.forwards
 	}
-	left, right := b.Ops.Configs.Sides(b.Caller(), ops.Lens{}, was.Content, after.Content)
+	parsed := b.parsed.of(v.Key)
+	left, right := b.Ops.Configs.Sides(b.Caller(), ops.Lens{}, was.Content.Using(parsed), after.Content.Using(parsed))
 	typ := format.Type(cmp.Or(was.Type, after.Type))
 	if typ == format.Text || !typ.Valid() {
 		typ = format.Detect(v.Key.DataID, right)
@@ -106,7 +126,7 @@ func (b builder) compare(v *ops.Version, way direction) *difference {
 		left, right = right, left
 	}
 	d := &difference{created: c.Before == nil, typ: typ, before: left, after: right}
-	d.KeyChanges, _ = diff.Keys(typ, left, right) // a content need not have keys
+	d.KeyChanges, _ = diff.KeysOf(parsed.Of(typ, left), parsed.Of(typ, right)) // a content need not have keys
 	if way == forwards {
 		c.forwards = d
 	}

@@ -40,10 +40,11 @@ type builder struct {
 	comparesLarge bool
 	// comparisons has the changes whose contents have been read, by the ID of their history row.
 	comparisons map[int64]*comparison
+	parsed      *parsedFile
 }
 
 func newBuilder(r *page.Request) builder {
-	return builder{Request: r, w: views.TextsIn(r.Words), comparisons: make(map[int64]*comparison)}
+	return builder{Request: r, w: views.TextsIn(r.Words), comparisons: make(map[int64]*comparison), parsed: new(parsedFile)}
 }
 
 // Rows returns the rows for views/activity.List, in the same order.

@@ -271,7 +271,9 @@ func (s *rowSearch) isWorthComparing(v *ops.Version, clues search.Clues) bool {
 	if c == nil || c.After == nil {
 		return false
 	}
-	return clues.MayBeIn(cmp.Or(c.Before, &ops.Body{}).Content.MaskedToRead(), c.After.Content.MaskedToRead())
+	parsed := s.parsed.of(v.Key)
+	before, after := cmp.Or(c.Before, &ops.Body{}).Content.Using(parsed), c.After.Content.Using(parsed)
+	return clues.MayBeIn(before.MaskedToRead(), after.MaskedToRead())
 }
 
 // comparedOf returns the changes of a row whose keys are searched.
