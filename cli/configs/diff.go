@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/url"
 	"strings"
 
 	"github.com/nacre-server/nacre/cli/internal/client"
@@ -23,7 +22,7 @@ type DiffCmd struct {
 	Name     string           `arg:"" optional:"" complete:"config" help:"Configuration: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID. Without it, --with compares all configurations of two namespaces."`
 	File     string           `arg:"" optional:"" help:"Compare with this file; - for standard input."`
 	Encoding charset.Encoding `placeholder:"NAME" help:"Encoding of the file, such as gbk (default: UTF-8). A byte order mark takes precedence."`
-	With     string           `placeholder:"ID" help:"Compare with the same configuration in another namespace."`
+	With     string           `placeholder:"ID" help:"Compare with the same configuration in another namespace. As in a promotion, app-test.yml matches app-prod.yml."`
 	Revision uint64           `placeholder:"N" help:"Compare this revision with the current content."`
 	To       uint64           `placeholder:"N" help:"Compare --revision with this revision instead."`
 	output.Flags
@@ -107,13 +106,7 @@ func (c *DiffCmd) compare(env *command.Env, server *client.Client) error {
 	case c.File != "":
 		a, b, err = c.withFile(env, server, k)
 	case c.With != "":
-		other := k
-		if other.Namespace, err = server.FindNamespace(env.Context(), c.With); err != nil {
-			return err
-		}
-		if a, err = currentSide(env.Context(), server, k); err == nil {
-			b, err = currentSide(env.Context(), server, other)
-		}
+		a, b, err = c.withCounterpart(env.Context(), server, k)
 	default:
 		a, b, err = c.revisions(env.Context(), server, k)
 	}
@@ -222,69 +215,6 @@ func (c *DiffCmd) revisions(ctx context.Context, server *client.Client, k resour
 		b, err = at(to)
 	}
 	return a, b, err
-}
-
-// namespaces compares all configurations of two namespaces.
-func (c *DiffCmd) namespaces(env *command.Env, server *client.Client) error {
-	from, err := server.ExistingNamespace(env.Context(), c.Namespace)
-	if err == nil {
-		c.With, err = server.ExistingNamespace(env.Context(), c.With)
-	}
-	if err != nil {
-		return client.AsNotFound(err)
-	}
-	if from == c.With {
-		return command.Usage("--with is %s, the namespace itself", from)
-	}
-	type pair struct{ a, b *client.ConfigRow }
-	pairs := make(map[resource.ConfigKey]*pair)
-	var order []resource.ConfigKey
-	for i, namespace := range []string{from, c.With} {
-		query := url.Values{"namespace": {namespace}}
-		if c.Group != "" {
-			query.Set("group", c.Group)
-		}
-		all, err := server.ListConfigs(env.Context(), query)
-		if err != nil {
-			return err
-		}
-		for j := range all {
-			k := all[j].Key()
-			k.Namespace = ""
-			if pairs[k] == nil {
-				pairs[k], order = &pair{}, append(order, k)
-			}
-			if i == 0 {
-				pairs[k].a = &all[j]
-			} else {
-				pairs[k].b = &all[j]
-			}
-		}
-	}
-
-	for _, k := range order {
-		p := pairs[k]
-		if p.a != nil && p.b != nil && p.a.MD5 == p.b.MD5 {
-			continue
-		}
-		a, b := diffSide{name: "/dev/null"}, diffSide{name: "/dev/null"}
-		for _, one := range []struct {
-			row *client.ConfigRow
-			to  *diffSide
-		}{{p.a, &a}, {p.b, &b}} {
-			if one.row == nil {
-				continue
-			}
-			var err error
-			if *one.to, err = currentSide(env.Context(), server, one.row.Key()); err != nil {
-				return err
-			}
-		}
-		if err := c.show(env, a, b); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // writeDiff writes a unified diff, in colors if out is a terminal. NO_COLOR turns them off.

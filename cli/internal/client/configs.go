@@ -106,6 +106,18 @@ func (c *Client) ExistingConfig(ctx context.Context, k resource.ConfigKey) (*Con
 	return s, err
 }
 
+// ListedConfig is like ExistingConfig for a row of a list that was just read. It asks the server to confirm that it is up to date only
+// if the node's own version isn't the listed one.
+func (c *Client) ListedConfig(ctx context.Context, row *ConfigRow) (*Config, error) {
+	query := KeyQuery(row.Key())
+	query.Set("consistency", "local")
+	s := &Config{}
+	if err := c.CallOnce(ctx, nil, http.MethodGet, "/config", query, nil, s); err == nil && s.Published && s.MD5 == row.MD5 {
+		return s, nil
+	}
+	return c.ExistingConfig(ctx, row.Key())
+}
+
 // NotFoundError returns the error for a configuration that doesn't exist. It suggests configurations with the same data
 // ID elsewhere, or else a similar data ID.
 func (c *Client) NotFoundError(ctx context.Context, k resource.ConfigKey) error {
