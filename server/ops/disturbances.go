@@ -198,6 +198,9 @@ func (o Configs) disturbances(by *authority, ch *candidate) (list []Disturbance)
 		if isOwn || !sameVersion || Requests(o).IsStale(r) || o.likenessAfter(by.caller, ch) == identical {
 			continue
 		}
+		if own == nil && by.previews() && Requests(o).alreadyHas(by.caller, r, ch) {
+			continue
+		}
 		d := Disturbance{Key: ch.Key, Kind: OfRequest, Effect: Stale, Request: r.ID}
 		if r.PublishMs != 0 {
 			d.Kind = OfSchedule

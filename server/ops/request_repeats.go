@@ -10,6 +10,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/review"
 )
 
@@ -80,6 +81,20 @@ func (o Requests) hasSameItems(earlier, r *review.Request) bool {
 		was.Base = now.Base
 		return was == now && (base == now.Base || Configs(o).isAsAt(Configs(o).formal(r.Key(&now)), base))
 	})
+}
+
+// alreadyHas reports whether a change needs an approval, and a pending request has its content. Submitting the change then doesn't
+// make that request stale. As in findSame, guessed secrets match only the caller's own requests.
+func (o Requests) alreadyHas(c Caller, r *review.Request, ch *candidate) bool {
+	becomesRequest := o.Requires(r.Namespace) && !ch.Note.Emergency && !ch.Remove
+	if !becomesRequest || !isSameTime(r, &review.Request{}) || !c.mayAll(auth.View, r) {
+		return false
+	}
+	if r.Author != c.Name() && Configs(o).typedSecrets(c, ch) != "" {
+		return false
+	}
+	md5 := config.MD5(ch.Content)
+	return slices.ContainsFunc(r.Items, func(it review.Item) bool { return r.Key(&it) == ch.Key && it.MD5 == md5 })
 }
 
 // comparableContents returns the contents of a request as a repeat of it would encode them now. Its namespace may have been

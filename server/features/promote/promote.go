@@ -307,20 +307,22 @@ func (o *Service) Requested(ctx context.Context, c ops.Caller, request uint64) (
 	values := make(RequestedValues)
 	for i, p := range proposals[:min(len(proposals), len(r.Items))] {
 		k := r.Key(&r.Items[i])
-		typ := format.TypeOf(p.Type, k.DataID, p.New)
-		fileOf := func(text []byte) *promotion.File {
-			return &promotion.File{Type: typ, Versions: []promotion.Version{{Text: text}}}
-		}
-		var differences []promotion.Difference
-		if r.Items[i].Base == 0 {
-			differences = promotion.New(fileOf(p.New))
-		} else {
-			differences = promotion.Compare(fileOf(p.New), fileOf(p.Old))
-		}
 		values[k] = make(map[string]bool)
-		for _, d := range differences {
+		for _, d := range changedKeys(format.TypeOf(p.Type, k.DataID, p.New), p.Old, p.New, r.Items[i].Base == 0) {
 			values[k][d.SourceMark] = true
 		}
 	}
 	return values, err
+}
+
+// changedKeys returns the keys that one change of a file sets or removes, with their new values as Difference.Source. `before` is
+// ignored if the change creates the file.
+func changedKeys(typ format.Type, before, after []byte, creates bool) []promotion.Difference {
+	fileOf := func(text []byte) *promotion.File {
+		return &promotion.File{Type: typ, Versions: []promotion.Version{{Text: text}}}
+	}
+	if creates {
+		return promotion.New(fileOf(after))
+	}
+	return promotion.Compare(fileOf(after), fileOf(before))
 }

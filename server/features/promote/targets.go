@@ -178,6 +178,9 @@ func (o *Service) decideRelease(ctx context.Context, c ops.Caller, r Release) (_
 		t.identify(id)
 	}
 	plan.ID = hex.EncodeToString(id.Sum(nil)[:12])
+	if err := o.matchRepeats(ctx, c, &r, plan, names); err != nil {
+		return nil, err
+	}
 	return plan, names.unmatched()
 }
 
