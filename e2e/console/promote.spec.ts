@@ -244,6 +244,32 @@ test("a gateway's routes are reviewed by their names", async ({ page }) => {
   expect(await server.content(gateway("edge-prod"))).toBe(routes(route("orders", 2000), route("reports", 9000), route("pay", 800), own));
 });
 
+test("an empty stage is filled with one answer for each value", async ({ page }) => {
+  const depot = (ns: string, name: string) => ({ ns, dataId: `${name}.yml` });
+  const text = (host: string, redis: string, db: string) => `redis:\n  host: ${host}\n  password: ${redis}\ndb:\n  password: ${db}\n`;
+  const names = ["auth", "files", "jobs"];
+  for (const ns of ["depot-test", "depot-prod"]) await server.addNamespace(ns, ns);
+  for (const name of names) await server.publish(depot("depot-test", name), text("10.0.0.1", "Same-1", `Own-${name}`), { type: "yaml" });
+  await page.goto("/console/configs?ns=depot-test");
+  await keysBound(page);
+  await page.getByRole("checkbox", { name: "Select all" }).check();
+  await press(page, "Promote…");
+  await keysBound(page);
+  await expect(page.locator("#open-count")).toHaveText("5 of 5 open");
+  await expect(page.locator("#decide")).toContainText("Your decision also applies to files.yml, jobs.yml.");
+  await inspect(page, "new-stage");
+  // The shared questions stand under the first file, and stay open without it.
+  await answer(page, "auth.yml", "Skip").check();
+  await page.getByLabel("New value of redis.host").fill("10.9.0.1");
+  await page.getByLabel("New value of redis.password").fill("Same-2");
+  for (const i of [1, 2]) await page.getByLabel("New value of db.password").nth(i).fill(`Prod-${names[i]}`);
+  await expect(page.locator("#tally")).toHaveText("2 configurations will be published");
+  await page.getByLabel("Type depot-prod to confirm").fill("depot-prod");
+  await press(page, /^Publish to |^Promote to /);
+  await expect(page.locator("#toasts")).toContainText("Promoted 2 configurations");
+  for (const name of names.slice(1)) expect(await server.content(depot("depot-prod", name))).toBe(text("10.9.0.1", "Same-2", `Prod-${name}`));
+});
+
 test("edits of keys outlast a filter, another page and Back, in eight stages", async ({ page }) => {
   const rings = ["dev", "test", "uat", "staging", "gray", "prod-eu", "prod-us", "prod-asia"].map((stage) => `big-${stage}`);
   const big = (ns: string) => ({ ns, dataId: "big.properties" });

@@ -49,6 +49,7 @@ type Texts struct {
 	IncludeHint, SkipHint, KeepHint string
 	LeftChanges                     string // placeholder: name of the source stage
 	Together                        string // placeholder: keys
+	AlsoAppliesTo, DecidedWith      string // placeholder: files
 	NewSection, KeptOnly            string
 	AddedItems                      string // placeholder: items
 	Notes                           ChoiceTexts
@@ -140,6 +141,8 @@ var english = Texts{
 	IncludeHint:   "Makes this change in the target",
 	LeftChanges:   "Changed in %s, but not promoted",
 	Together:      "Published only after a decision on %s.",
+	AlsoAppliesTo: "Your decision also applies to %s.",
+	DecidedWith:   "Decided together with the same key in %s.",
 	Skip:          "Skip",
 	KeepValue:     "Keep",
 	SkipHint:      "Leaves the target as it is this time",
@@ -251,6 +254,8 @@ var chinese = Texts{
 	IncludeHint:   "在目标环境中做此变更",
 	LeftChanges:   "已在 %s 变更，但不会同步",
 	Together:      "对 %s 做出决定后才会发布。",
+	AlsoAppliesTo: "此决定同样适用于 %s。",
+	DecidedWith:   "与 %s 中的同一配置项一起决定。",
 	Skip:          "跳过",
 	KeepValue:     "保留",
 	SkipHint:      "本次不修改目标环境",

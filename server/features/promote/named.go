@@ -118,7 +118,7 @@ func (r *nameResolver) find(d *Differences, n *NamedChoice) (choices []Choice, _
 				choice.Section = name
 			}
 			choice.settlesKey = f.isSettledBy(k, name, choice.Decision)
-			if k.State != promotion.Pending && choice.Decision == Take {
+			if k.State != promotion.Pending && choice.Decision == Take && !r.creates(f) {
 				overwriting[len(choices)] = name
 			}
 			choices = append(choices, choice)
@@ -131,6 +131,15 @@ func (r *nameResolver) find(d *Differences, n *NamedChoice) (choices []Choice, _
 		}
 	}
 	return choices, nil
+}
+
+// creates reports whether the target lacks a file that the user has included by its name. Its keys then count as pending, so that one
+// choice can answer for the same key in all such files.
+func (r *nameResolver) creates(f *FileDifferences) bool {
+	includes := func(n NamedChoice) bool {
+		return n.File != "" && n.Key == "" && n.decision() == Take && n.appliesTo(f.Source.Key)
+	}
+	return f.Target == nil && slices.ContainsFunc(r.names, includes)
 }
 
 // isSettledBy reports whether a decision about the section `name` counts as an individual decision about a key in it.
@@ -147,14 +156,15 @@ func (f *FileDifferences) isSettledBy(k *KeyDifference, name string, decision De
 // spelling wins: zh-CN doesn't select zh_CN if both keys differ.
 func (r *nameResolver) keysOf(f *FileDifferences, n *NamedChoice, name string) (keys []*KeyDifference) {
 	named := f.pathOf(name)
-	isFileKnown := r.oneFile || n.File != ""
+	isFileKnown, isCreated := r.oneFile || n.File != "", r.creates(f)
 	for i := range f.Keys {
 		k := &f.Keys[i]
 		path := f.keyType.Path(k.Key)
 		if k.Profile != cmp.Or(n.Profile, k.Profile) || !path.IsIn(named) {
 			continue
 		}
-		isOpen := k.IsOpen() || (k.State == promotion.Kept || k.IsPartner) && n.decision() != Take
+		canBeLeft := k.State == promotion.Kept || k.IsPartner
+		isOpen := k.IsOpen() || isCreated || canBeLeft && n.decision() != Take
 		matches := isOpen && n.Value == nil
 		if path.Is(named) || n.decision() != Take && f.isListOf(k, name) {
 			matches = isOpen || k.IsPartner || isFileKnown

@@ -131,3 +131,26 @@ func TestKeyTableShowsTheStateOfAListsKeys(t *testing.T) {
 		t.Errorf("the list is %q and %q in Production", cell.State, cell.Answer)
 	}
 }
+
+func TestIncludedFileKeepsTheTargetsTopLevelRoutes(t *testing.T) {
+	t.Parallel()
+	const own, added = `[{"id":"a","t":9},{"id":"own"}]`, `[{"id":"a","t":1},{"id":"n"}]`
+	for _, c := range []struct {
+		name   string
+		choice NamedChoice
+		want   string
+	}{
+		{name: "the route", choice: NamedChoice{Key: "[n]"}, want: `[{"id":"a","t":9},{"id":"n"},{"id":"own"}]`},
+		{name: "the file", choice: NamedChoice{File: "r.json"}, want: own},
+		{name: "the file with overwrite", choice: NamedChoice{File: "r.json", Overwrite: true}, want: added},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			p := newPipeline(t, "prod")
+			p.publish("prod", "r.json", own)
+			p.publish("test", "r.json", `[{"id":"a","t":1}]`)
+			p.publish("test", "r.json", added)
+			p.promote(toProd(c.choice))
+			p.expectText("prod", "r.json", c.want)
+		})
+	}
+}

@@ -52,3 +52,17 @@ func TestMostSpecificChoiceWinsInAnyOrder(t *testing.T) {
 		}
 	}
 }
+
+func TestOneChoiceAnswersForAllIncludedNewFiles(t *testing.T) {
+	t.Parallel()
+	p := newPipeline(t)
+	p.addNamespace("prod")
+	for _, name := range []string{"b.yaml", "c.yaml", "left.yaml"} {
+		p.publish("test", name, "host: 10.0.0.1\nurl: http://shared\n")
+	}
+	choices := []NamedChoice{{File: "b.yaml"}, {File: "c.yaml"}, {Key: "host", Value: new("10.9.0.1")}, {Key: "url"}}
+	p.expectLeft(p.promote(toProd(choices...)), "")
+	p.expectText("prod", "b.yaml", "host: 10.9.0.1\nurl: http://shared\n")
+	p.expectText("prod", "c.yaml", "host: 10.9.0.1\nurl: http://shared\n")
+	p.expectText("prod", "left.yaml", "")
+}

@@ -32,11 +32,13 @@ type choiceForm struct {
 	listed map[*promote.KeyDifference]*promote.KeyDifference
 	// sources caches the parsed keys and sections of each source file.
 	sources map[config.Key]*sections
+	shared  *sharedValues
 }
 
-func newChoiceForm(sent url.Values, s *scope) *choiceForm {
+func newChoiceForm(sent url.Values, s *scope, shared *sharedValues) *choiceForm {
 	return &choiceForm{
-		sent: sent, named: len(s.files) > 0, listsAll: len(s.files)+len(s.changes) > 0,
+		shared: shared,
+		sent:   sent, named: len(s.files) > 0, listsAll: len(s.files)+len(s.changes) > 0,
 		listed: make(map[*promote.KeyDifference]*promote.KeyDifference), sources: make(map[config.Key]*sections),
 	}
 }
@@ -154,7 +156,8 @@ func (f *choiceForm) typed(id string, file *promote.FileDifferences, k *promote.
 
 // fieldID returns the ID of the form fields in which the user decides whether to promote a key. Rows with the same ID are
 // shown as one row, with one decision. A key has the same ID for all target stages in which it differs in the same way,
-// unless it needs its own value in every stage. All keys of a removed section also share one ID.
+// unless it needs its own value in every stage. All keys of a removed section also share one ID, and so does the same
+// key with the same value in several new files.
 func (f *choiceForm) fieldID(file *promote.FileDifferences, k *promote.KeyDifference, to stages.Stage) string {
 	if section := f.removedSection(file, k); section != "" {
 		return review.Token(file.Source.Key, k.Profile, k.Caution, section)
@@ -163,7 +166,23 @@ func (f *choiceForm) fieldID(file *promote.FileDifferences, k *promote.KeyDiffer
 	if belongsToStage(k) {
 		owner = to.String()
 	}
-	return review.Token(file.Source.Key, k.ID, k.State, k.Caution, k.Proposed, k.Target, k.Section, file.Target == nil, owner)
+	own := review.Token(file.Source.Key, k.ID, k.State, k.Caution, k.Proposed, k.Target, k.Section, file.Target == nil, owner)
+	if !f.sharesAnswer(file, k) {
+		return own
+	}
+	first := f.shared.firstWith(file, k) // Excluded files count, too, so that a choice doesn't change the ID.
+	// A file that the user has excluded gets fields of its own, and keeps them if the user then includes it on the same page.
+	if _, section := sectionOf(file, k); f.overrules(section) || f.sent.Has("value "+own) {
+		return own
+	}
+	return review.Token(first, k.ID, k.State, k.Caution, k.Proposed, owner)
+}
+
+// sharesAnswer reports whether a key needs a value for the target stage, in a file that the promotion creates by default. Files that
+// are left out by default don't share, because an answer for one of their keys includes them.
+func (f *choiceForm) sharesAnswer(file *promote.FileDifferences, k *promote.KeyDifference) bool {
+	isCreated := file.Target == nil && (k.IsOpen() || f.named)
+	return isCreated && k.ID != "" && belongsToStage(k)
 }
 
 // removedSection returns the outermost section that was removed from the source together with a key. For cache.redis.ttl,

@@ -75,8 +75,11 @@ type fileRows struct {
 // applies.
 type row struct {
 	views.Choice
+	source  config.Key
 	targets []string
 	waits   bool
+	// otherFiles names the further new files to which the row's answer applies.
+	otherFiles []string
 	// If the row stands for a whole section that was removed from the source, `section` is the section's name, and
 	// `removed` lists its keys.
 	section string
@@ -131,6 +134,11 @@ func (r *releaseView) add(p *promote.PromotedFile, to stages.Stage) (isListed bo
 			c.Section, c.Overruled = id, r.form.overrules(id)
 			r.put(sections[id].part, file.Source.Key, r.sectionRow(file, k, to, sections[id]), to)
 		}
+		if asked := r.byID[c.ID]; asked != nil && asked.source != file.Source.Key {
+			asked.waits = asked.waits || planned.Waits()
+			r.put(partOf(k), file.Source.Key, r.share(asked, file.Source.Key, c), to)
+			continue
+		}
 		shared := r.put(partOf(k), file.Source.Key, c, to)
 		shared.waits = shared.waits || planned.Waits()
 		shared.section = r.form.removedSection(file, k)
@@ -159,7 +167,7 @@ func (r *releaseView) asListed(planned *promote.KeyDifference) *promote.KeyDiffe
 // this stage's name to that row.
 func (r *releaseView) put(in part, source config.Key, c views.Choice, to stages.Stage) *row {
 	if r.byID[c.ID] == nil {
-		r.byID[c.ID] = &row{Choice: c}
+		r.byID[c.ID] = &row{Choice: c, source: source}
 		file := r.rowsOf(in, source)
 		file.rows = append(file.rows, r.byID[c.ID])
 	}
@@ -332,6 +340,9 @@ func (r *releaseView) list(in part) (list []views.ReleaseFile) {
 // of the first key's name.
 func (r *releaseView) shown(c *row) views.Choice {
 	m := c.Choice
+	if c.otherFiles != nil {
+		m.Note += " " + i18n.Fill(r.w.AlsoAppliesTo, strings.Join(c.otherFiles, ", "))
+	}
 	if len(c.removed) < 2 {
 		return m
 	}

@@ -36,7 +36,7 @@ type promotionReview struct {
 
 // plan plans the promotion with the user's choices, and fills the review with the resulting files and rows.
 func (r *promotionReview) plan(s *scope) (err error) {
-	form := newChoiceForm(r.Form(), s)
+	form := newChoiceForm(r.Form(), s, newSharedValues(r.Ops.Stages, r.Caller()))
 	query := promote.PendingQuery{From: s.from, Files: s.files, App: s.app, Changes: s.changes, Again: s.again, Filter: s.filter}
 	r.release = promote.Release{PendingQuery: query, Targets: s.targets, Choose: form.choose, PlansAgain: true}
 	r.planned, err = r.Promotions.PlanRelease(r.Ctx.UserContext(), r.Caller(), r.release)
