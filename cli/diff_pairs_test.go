@@ -18,7 +18,8 @@ func TestDiffPairsFilesAsAPromotionDoes(t *testing.T) {
 		s.publish("n2", name, content)
 	}
 	const order = "--- n1/DEFAULT_GROUP/order-blue.yml\n+++ n2/DEFAULT_GROUP/order-green.yml\n@@ -1,2 +1,2 @@\n-x: 1\n+x: 2\n"
-	out := s.shell.Want(4, clitest.Words("diff -n n1 --with n2"), order, "new-test.yml\n+++ /dev/null", "/dev/null\n+++ n2/DEFAULT_GROUP/own.yml")
+	out := s.shell.Want(4, clitest.Words("diff -n n1 --with n2"), order,
+		"new-test.yml\n+++ /dev/null", "/dev/null\n+++ n2/DEFAULT_GROUP/own.yml")
 	if strings.Contains(out, "same-") {
 		t.Errorf("got equal files in the diff, want none:\n%s", out)
 	}

@@ -54,7 +54,8 @@ func TestTopListKeepsItsLayout(t *testing.T) {
 		},
 		{
 			name: "a new first item", typ: format.YAML,
-			before: "- id: a\n", target: "# own\n- id: a\n  t: 9\n", after: "# new\n- id: n\n- id: a\n", want: "# new\n- id: n\n# own\n- id: a\n  t: 9\n",
+			before: "- id: a\n", target: "# own\n- id: a\n  t: 9\n", after: "# new\n- id: n\n- id: a\n",
+			want: "# new\n- id: n\n# own\n- id: a\n  t: 9\n",
 		},
 		{
 			name: "a removed first item", typ: format.YAML,
