@@ -60,7 +60,7 @@ func compareStages(tb testing.TB, s *servertest.Server, files int) {
 	}
 }
 
-// countedQueries counts the queries for the history of single files.
+// countedQueries counts the queries for the history of files.
 type countedQueries struct {
 	config.Queries
 	n atomic.Int64
@@ -69,6 +69,11 @@ type countedQueries struct {
 func (q *countedQueries) Revisions(ctx context.Context, k config.Key, before uint64, most int) ([]config.Revision, error) {
 	q.n.Add(1)
 	return q.Queries.Revisions(ctx, k, before, most)
+}
+
+func (q *countedQueries) WholeHistories(ctx context.Context, keys []config.Key, mostRows int, mostBytes int64) (config.Histories, error) {
+	q.n.Add(1)
+	return q.Queries.WholeHistories(ctx, keys, mostRows, mostBytes)
 }
 
 func (q *countedQueries) HistoryRows(ctx context.Context, nids []int64) ([]*config.History, error) {
@@ -86,7 +91,7 @@ func TestPendingChangesCostIsLinearAndCached(t *testing.T) {
 		queries := &countedQueries{Queries: s.Configs().Queries}
 		s.Configs().Queries = queries
 		fillStages(t, s, files)
-		for i, most := range []int{8 * files, 0} { // two for each side of each step
+		for i, most := range []int{8, 0} { // four batches for each step
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
 			compareStages(t, s, files)
@@ -106,9 +111,18 @@ func TestPendingChangesCostIsLinearAndCached(t *testing.T) {
 
 func TestQuickComparisonLeavesTheHistoryToTheBackground(t *testing.T) {
 	t.Parallel()
-	const files = 101
 	s := servertest.Start(t)
-	fillStages(t, s, files)
+	fillStages(t, s, 1)
+	for first := 0; first < 1000; first += 100 {
+		var batch []config.PublishRequest
+		for n := range 100 {
+			k := config.Key{Namespace: "test", Group: "g", DataID: fmt.Sprintf("new%d.yml", first+n)}
+			batch = append(batch, config.PublishRequest{Key: k, Content: []byte("n: 1\n")})
+		}
+		if _, err := s.Configs().PublishMany(t.Context(), journal.Actor{User: "anna"}, batch, config.Overwrite); err != nil {
+			t.Fatal(err)
+		}
+	}
 	quickly := func() error {
 		_, err := s.Promotions().Compare(t.Context(), s.Ops().System(), promote.PendingQuery{From: stages.Parse("test"), To: stages.Parse("prod"), Quick: true})
 		return err

@@ -52,7 +52,7 @@ func (c Content) MaskedToRead() []byte {
 		return c.Masked()
 	}
 	version := c.version()
-	version.Revision = 0
+	version.Name, version.Revision = "", 0 // Only references need them, and files with equal texts then share one cached result.
 	return c.v.secrets.Show(version, c.v.md5)
 }
 

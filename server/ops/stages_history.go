@@ -1,10 +1,8 @@
 package ops
 
 import (
-	"bytes"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/nacre-server/nacre/server/domain/config"
 )
@@ -16,15 +14,16 @@ const (
 	maxStageBytes    = 16 << 20
 )
 
-// MaskedHistory has the published versions of a file with their secrets hidden, oldest first. It is the same for all callers.
-type MaskedHistory struct {
-	Texts [][]byte
-	// MarkedSecrets has an entry for each of Texts. The entry is nil unless that version changed a line with a secret. In that case, it is
-	// the version's text with ((hidden-changed)) in place of each changed secret.
-	MarkedSecrets [][]byte
+// maxStageBatchBytes limits the contents that a StageReader reads at once.
+const maxStageBatchBytes = 8 << 20
+
+// StageHistory has the published versions of a file, oldest first. It is the same for all callers. MaskedTexts and MaskedExcerpts return
+// their texts.
+type StageHistory struct {
+	contents []Content
 	// MaxVersions is the maximum number of versions that are read from this file's history.
 	MaxVersions int
-	// Changes[i] is the change that created Texts[i], without its MD5, or the zero value if that change is unknown. Pass a change through
+	// Changes[i] is the change that created version i, without its MD5, or the zero value if that change is unknown. Pass a change through
 	// Caller.Shown before a user sees it.
 	Changes []Version
 	// Oldest is the ID of the oldest history row that was read, or 0 if the file has no history. OldestMs is its time.
@@ -33,7 +32,7 @@ type MaskedHistory struct {
 	CutMs int64
 }
 
-// Shown returns a copy of a change from a MaskedHistory, without the details that the caller may not see, such as the source of a
+// Shown returns a copy of a change from a StageHistory, without the details that the caller may not see, such as the source of a
 // promotion.
 func (c Caller) Shown(change *Version) Version {
 	v := *change
@@ -114,28 +113,69 @@ func heldVersions(now *Config, newestFirst []config.Revision) (list []heldVersio
 	return list
 }
 
-// unexpiredRows returns a file's newest history rows, without those that have outlived the retention. The files of two
-// stages keep versions from different times, so a comparison would see a change in one and miss it in the other.
-func (o Stages) unexpiredRows(ctx context.Context, k config.Key, most int) ([]config.Revision, error) {
-	rows, err := o.d.Configs.Queries.Revisions(ctx, k, 0, most)
-	if err != nil || len(rows) == 0 {
-		return nil, err
-	}
-	expiry, err := o.d.Configs.Queries.HistoryExpiry(ctx)
-	return slices.DeleteFunc(rows, func(r config.Revision) bool { return expiry.Covers(r.NID, r.ModifiedMs) }), err
+// StageReader reads the histories of some files. If they are short, it reads all of them at once, when the first is needed. It isn't
+// safe for concurrent use.
+type StageReader struct {
+	d *Deps
+	c Caller
+	// unread has the files until their histories have been requested. batch then has the result, and expiry covers its expired rows.
+	unread []config.Key
+	batch  config.Histories
+	expiry config.Expiry
 }
 
-// MaskedVersions returns the most recent published versions of the file `now`, with their secrets hidden. Versions that are
-// secret as a whole are left out.
-func (o Stages) MaskedVersions(ctx context.Context, c Caller, now *Config) (*MaskedHistory, error) {
-	if !c.views(now.Key) {
+// Reader returns a reader that expects to be asked for the given files. It can read other files, too.
+func (o Stages) Reader(c Caller, files ...config.Key) *StageReader {
+	return &StageReader{d: o.d, c: c, unread: files}
+}
+
+func (r *StageReader) readBatch(ctx context.Context) error {
+	files := r.unread
+	if len(files) == 0 {
+		return nil
+	}
+	r.unread = nil
+	batch, err := r.d.Configs.Queries.WholeHistories(ctx, files, maxStageRows-1, maxStageBatchBytes)
+	if err != nil || batch == nil {
+		return err
+	}
+	if r.expiry, err = r.d.Configs.Queries.HistoryExpiry(ctx); err != nil {
+		return err
+	}
+	r.batch = batch
+	return nil
+}
+
+// unexpiredRows returns a file's newest history rows, without those that have outlived the retention. The files of two
+// stages keep versions from different times, so a comparison would see a change in one and miss it in the other.
+func (r *StageReader) unexpiredRows(ctx context.Context, k config.Key, most int) (rows []config.Revision, err error) {
+	if !r.c.views(k) {
 		return nil, errHidden
 	}
-	rows, err := o.unexpiredRows(ctx, now.Key, maxStageRows)
+	if err := r.readBatch(ctx); err != nil {
+		return nil, err
+	}
+	expiry := r.expiry
+	if batched, isBatched := r.batch[k]; isBatched {
+		for _, h := range batched[:min(len(batched), most)] {
+			rows = append(rows, config.Revision{History: *h, Size: int64(len(h.Content))})
+		}
+	} else {
+		if rows, err = r.d.Configs.Queries.Revisions(ctx, k, 0, most); err != nil || len(rows) == 0 {
+			return nil, err
+		}
+		expiry, err = r.d.Configs.Queries.HistoryExpiry(ctx)
+	}
+	return slices.DeleteFunc(rows, func(row config.Revision) bool { return expiry.Covers(row.NID, row.ModifiedMs) }), err
+}
+
+// History returns the most recent published versions of the file `now`. Versions that are secret as a whole are left out.
+func (r *StageReader) History(ctx context.Context, now *Config) (*StageHistory, error) {
+	rows, err := r.unexpiredRows(ctx, now.Key, maxStageRows)
 	if err != nil {
 		return nil, err
 	}
-	h := &MaskedHistory{MaxVersions: maxStageVersions}
+	h := &StageHistory{MaxVersions: maxStageVersions}
 	all := heldVersions(now, rows)
 	most := affordableVersions(now, all)
 	if len(all) > most {
@@ -150,66 +190,24 @@ func (o Stages) MaskedVersions(ctx context.Context, c Caller, now *Config) (*Mas
 	if len(rows) > 0 {
 		h.Oldest, h.OldestMs = rows[len(rows)-1].NID, rows[len(rows)-1].ModifiedMs
 	}
-	held, err := o.heldRows(ctx, all)
+	held, err := r.heldRows(ctx, now.Key, all)
 	if err != nil {
 		return nil, err
 	}
-	var secrets secretTracker
 	for _, v := range all {
 		content := now.Content
 		if v.row != nil {
-			content, err = o.heldContent(ctx, v, held[v.row.NID])
+			content, err = r.heldContent(ctx, v, held[v.row.NID])
 			if err != nil {
 				return nil, err
 			}
 		}
 		if content.v != nil && !content.IsSecret() {
-			masked := content.MaskedToRead()
-			h.Texts = append(h.Texts, masked)
-			h.MarkedSecrets = append(h.MarkedSecrets, secrets.next(content, masked))
+			h.contents = append(h.contents, content)
 			h.Changes = append(h.Changes, v.change)
 		}
 	}
 	return h, nil
-}
-
-// secretTracker finds the changes of secrets from one version of a file to the next.
-type secretTracker struct {
-	previous Content
-	// lines has the lines of the previous version that contain secrets. If the next version has the same lines, as after most edits,
-	// neither version needs to be parsed.
-	lines []byte
-}
-
-// next takes the next version of the file, and returns its masked text with the changed secrets marked. It returns nil for the
-// first version, and if no line with a secret differs from the previous version.
-func (t *secretTracker) next(content Content, masked []byte) []byte {
-	before := *t
-	t.previous, t.lines = content, linesWithSecrets(content.clear(), masked)
-	if before.previous.v == nil || bytes.Equal(before.lines, t.lines) {
-		return nil
-	}
-	_, marked := content.v.secrets.Rules().HidePair(before.previous.version(), content.version(), "")
-	return marked
-}
-
-// linesWithSecrets returns the lines of a text that contain secrets. These are the lines that are missing from the masked text, or occur
-// less often there.
-func linesWithSecrets(text, masked []byte) (lines []byte) {
-	if bytes.Equal(text, masked) {
-		return nil
-	}
-	shown := make(map[string]int)
-	for line := range strings.Lines(string(masked)) {
-		shown[line]++
-	}
-	for line := range strings.Lines(string(text)) {
-		shown[line]--
-		if shown[line] < 0 {
-			lines = append(lines, line...)
-		}
-	}
-	return lines
 }
 
 // affordableVersions returns how many of the newest versions are within the limits, but at least two.
@@ -225,15 +223,18 @@ func affordableVersions(now *Config, all []heldVersion) int {
 	return max(n, 2)
 }
 
-// heldRows reads the rows of past versions with their contents, by NID.
-func (o Stages) heldRows(ctx context.Context, all []heldVersion) (map[int64]*config.History, error) {
-	var nids []int64
-	for _, v := range all {
-		if v.row != nil {
-			nids = append(nids, v.row.NID)
+// heldRows returns the rows of a file's past versions with their contents, by NID.
+func (r *StageReader) heldRows(ctx context.Context, k config.Key, all []heldVersion) (_ map[int64]*config.History, err error) {
+	rows, isBatched := r.batch[k]
+	if !isBatched {
+		var nids []int64
+		for _, v := range all {
+			if v.row != nil {
+				nids = append(nids, v.row.NID)
+			}
 		}
+		rows, err = r.d.Configs.Queries.HistoryRows(ctx, nids)
 	}
-	rows, err := o.d.Configs.Queries.HistoryRows(ctx, nids)
 	held := make(map[int64]*config.History, len(rows))
 	for _, row := range rows {
 		held[row.NID] = row
@@ -242,12 +243,12 @@ func (o Stages) heldRows(ctx context.Context, all []heldVersion) (map[int64]*con
 }
 
 // heldContent returns a past content. It is zero if `row` is nil, because it has expired meanwhile.
-func (o Stages) heldContent(ctx context.Context, v heldVersion, row *config.History) (_ Content, err error) {
+func (r *StageReader) heldContent(ctx context.Context, v heldVersion, row *config.History) (_ Content, err error) {
 	if row == nil {
 		return Content{}, nil
 	}
-	body := o.d.Configs.Versions.BodyOf(row)
-	secrets := &o.d.Configs.Secrets
+	body := r.d.Configs.Versions.BodyOf(row)
+	secrets := &r.d.Configs.Secrets
 	whole := body.IsSecret()
 	if v.deleted && !whole {
 		whole, err = secrets.HidesVersion(ctx, row.Key, "", heldRevision(&v.row.History))
@@ -258,11 +259,8 @@ func (o Stages) heldContent(ctx context.Context, v heldVersion, row *config.Hist
 
 // LastRow returns the newest history row of a file, even if the file was deleted, or nil if there is no row. Pass the result through
 // Caller.Shown before a user sees it.
-func (o Stages) LastRow(ctx context.Context, c Caller, k config.Key) (*Version, error) {
-	if !c.views(k) {
-		return nil, errHidden
-	}
-	rows, err := o.unexpiredRows(ctx, k, 1)
+func (r *StageReader) LastRow(ctx context.Context, k config.Key) (*Version, error) {
+	rows, err := r.unexpiredRows(ctx, k, 1)
 	if err != nil || len(rows) == 0 {
 		return nil, err
 	}

@@ -44,9 +44,10 @@ func TestOperationsForPromotionsCheckPermissions(t *testing.T) {
 	}
 	r.flush()
 	file := r.Configs.Find(r.as("admin"), source).Published()
-	history, err := r.Stages.MaskedVersions(ctx, r.as("admin"), file)
+	history, err := r.Stages.Reader(r.as("admin"), source).History(ctx, file)
 	r.must(err)
-	if all := fmt.Sprintf("%s %+v", history.Texts, history.Changes); len(history.Texts) == 0 || strings.Contains(all, "Tulip") || strings.Contains(all, file.MD5) {
+	texts := history.MaskedTexts(nil)
+	if all := fmt.Sprintf("%s %+v", texts, history.Changes); len(texts) == 0 || strings.Contains(all, "Tulip") || strings.Contains(all, file.MD5) {
 		t.Errorf("the masked history is %s", all)
 	}
 	kept := review.Kept{Source: review.File(source), Target: review.File(target), Marks: []string{"mark"}}
@@ -56,8 +57,8 @@ func TestOperationsForPromotionsCheckPermissions(t *testing.T) {
 	r.must(r.d.Users.Accounts.AddUser(ctx, byAdmin, "outsider", "correct horse battery staple", "outsiders"))
 	for user, want := range map[string]bool{"v": true, "outsider": false} {
 		c := r.as(user)
-		masked, _ := r.Stages.MaskedVersions(ctx, c, file)
-		last, _ := r.Stages.LastRow(ctx, c, source)
+		masked, _ := r.Stages.Reader(c, source).History(ctx, file)
+		last, _ := r.Stages.Reader(c).LastRow(ctx, source)
 		rows, _ := r.Stages.RowsOfChange(ctx, c, from, r.lastChange(source))
 		isAsked := false
 		pairs := r.Stages.AllPairs(c, from, to, func([2]config.Key, [2]FileStamp) bool {

@@ -68,12 +68,16 @@ func newComparison(source, target side, lists listSet) *comparison {
 }
 
 // Compare returns the differences of two files: those of the source's keys in its order, then the rest.
-func Compare(source, target *File) (list []Difference) {
-	sourceFields := fieldsOf(source.Type, source.text())
-	targetFields := fieldsOf(target.Type, target.text())
+func Compare(source, target *File) []Difference {
+	sourceFields, targetFields := source.fieldsOf(source.text()), target.fieldsOf(target.text())
 	if source.Type != target.Type || !haveKeys(sourceFields, targetFields) {
 		return compareLines(source, target)
 	}
+	return compareKeys(source, target, sourceFields, targetFields)
+}
+
+// compareKeys compares two files whose current versions have the given fields.
+func compareKeys(source, target *File, sourceFields, targetFields *format.Fields) (list []Difference) {
 	c := newComparison(newSide(source, sourceFields.Like(targetFields)), newSide(target, targetFields.Like(sourceFields)), nil)
 	keys := c.keys()
 	whole := make(map[string]*key, len(keys))
@@ -442,7 +446,7 @@ func New(source *File) (list []Difference) {
 		versions[i] = i
 	}
 	edits := source.unitsOf(versions)
-	fields := fieldsOf(source.Type, source.text())
+	fields := source.fieldsOf(source.text())
 	if fields == nil || len(fields.All) == 0 || fields.TopList() != nil {
 		d := wholeDifference(source, &File{Versions: []Version{{}}}, source.text())
 		d.Target, d.partOf = Value{}, edits

@@ -104,7 +104,7 @@ const maxParsed = 256 << 20
 // copy whose MaxVersions is the number of versions that were read.
 func (f *File) parse(now *format.Fields) (*File, []*format.Fields) {
 	last := len(f.Versions) - 1
-	versions, read := parseNewest(f.Versions[:last], func(v *Version) *format.Fields { return fieldsOf(f.Type, v.Text) }, maxParsed)
+	versions, read := parseNewest(f.Versions[:last], func(v *Version) *format.Fields { return f.fieldsOf(v.Text) }, maxParsed)
 	if read < last {
 		f = new(*f)
 		f.MaxVersions = read + 1

@@ -121,9 +121,23 @@ type File struct {
 	Versions []Version
 	// Words name its stage, in lower case.
 	Words []string
+	// Whole is set if the texts of all versions are excerpts, which lack keys that are the same in all versions of the files that are
+	// read together. It returns the whole text of the current version. Only CompareExcerpts and Cells take such a file.
+	Whole func() []byte
+	// Parsed may have some of the texts already. Files that share it parse their equal texts once. It may be nil.
+	Parsed *format.Contents
 }
 
 func (f *File) text() []byte { return f.Versions[len(f.Versions)-1].Text }
+
+// fieldsOf returns the keys of one of the file's texts, nil if it has none or is invalid.
+func (f *File) fieldsOf(text []byte) *format.Fields {
+	fields, err := f.Parsed.Of(f.Type, text).Fields()
+	if err != nil {
+		return nil
+	}
+	return fields
+}
 
 // Value is the value of a key in one file.
 type Value struct {
@@ -258,15 +272,6 @@ func valueOf(f *format.Field) Value {
 	return Value{Exists: true, Text: plain(f.Text), Hidden: isHidden(f.Text), List: f.Kind == format.List}
 }
 
-// fieldsOf returns the keys of a text, nil if it has none or is invalid.
-func fieldsOf(t format.Type, text []byte) *format.Fields {
-	fields, err := format.ReadFields(t, text)
-	if err != nil {
-		return nil
-	}
-	return fields
-}
-
 // Cell is a key of one file.
 type Cell struct {
 	ID, Key, Profile string
@@ -279,14 +284,21 @@ type Cell struct {
 
 // Cells returns the keys of a file. ok is false if it has none, or is invalid.
 func Cells(f *File) (cells []Cell, ok bool) {
-	fields := fieldsOf(f.Type, f.text())
-	if fields == nil || fields.TopList() != nil {
+	newest := f.fieldsOf(f.text())
+	fields := newest
+	if f.Whole != nil {
+		fields = f.fieldsOf(f.Whole())
+	}
+	if newest == nil || fields == nil || fields.TopList() != nil {
 		return nil, false
 	}
-	f, versions := f.parse(fields)
-	for _, field := range fields.All {
-		last := f.timelineOf(versions, field).last()
-		cells = append(cells, Cell{digest(field.ID), field.Key, field.Profile, valueOf(field), last.value, last.index})
+	f, versions := f.parse(newest)
+	cells = make([]Cell, len(fields.All))
+	for i, field := range fields.All {
+		cells[i] = Cell{ID: digest(field.ID), Key: field.Key, Profile: field.Profile, Value: valueOf(field), Mark: canonical(field)}
+		if inExcerpt, _ := newest.Match(field); inExcerpt != nil { // Any other key has never changed.
+			cells[i].Version = f.timelineOf(versions, field).last().index
+		}
 	}
 	return cells, true
 }

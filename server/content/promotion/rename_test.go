@@ -92,7 +92,8 @@ func TestContentsBeyondTheLimitsAreComparedByLines(t *testing.T) {
 }
 
 func TestAliasesCountTowardsTheMemoryOfAHistory(t *testing.T) {
-	parse := func(*Version) *format.Fields { return fieldsOf(format.YAML, []byte(aliasBomb(3, "[%s]\n"))) }
+	file := &File{Type: format.YAML}
+	parse := func(*Version) *format.Fields { return file.fieldsOf([]byte(aliasBomb(3, "[%s]\n"))) }
 	if all, read := parseNewest(make([]Version, 100), parse, 2<<20); read > 3 || all[99] == nil || all[0] != nil {
 		t.Errorf("%d versions were read", read)
 	}

@@ -30,8 +30,8 @@ func (f *File) secretHistory() secretHistory {
 		if f.Versions[i].MarkedSecrets == nil {
 			continue
 		}
-		if after := fieldsOf(f.Type, f.Versions[i].MarkedSecrets); after != nil {
-			h.edits = append(h.edits, secretEdit{i, fieldsOf(f.Type, f.Versions[i-1].Text), after})
+		if after := f.fieldsOf(f.Versions[i].MarkedSecrets); after != nil {
+			h.edits = append(h.edits, secretEdit{i, f.fieldsOf(f.Versions[i-1].Text), after})
 		}
 	}
 	return h

@@ -73,6 +73,9 @@ type Queries interface {
 	KeysWithHistory(ctx context.Context, keys []Key) (map[Key]bool, error)
 	// KeysWithRemoval reports for each of these keys whether Removals finds a row with the word.
 	KeysWithRemoval(ctx context.Context, keys []Key, word string) (map[Key]bool, error)
+	// WholeHistories returns all rows of some keys, with contents and with their stored MD5s. It returns nil if there may be more than
+	// mostRows rows, or if their contents may have more than mostBytes bytes.
+	WholeHistories(ctx context.Context, keys []Key, mostRows int, mostBytes int64) (Histories, error)
 	// HistoryPrevious returns the newest row of the configuration with this ID, nil if there is none.
 	HistoryPrevious(ctx context.Context, configID int64) (*History, error)
 	// HistoryNext returns the next newer row with the same key, publish type and gray name as the given row, or nil
@@ -145,6 +148,9 @@ type Revision struct {
 	// change created. If Next is nil, that content is the current one.
 	Next *NextRow
 }
+
+// Histories has the history rows of some keys, newest first. A key without rows has an entry, too.
+type Histories map[Key][]*History
 
 // NextRow describes the next newer row of a canary or formal content.
 type NextRow struct {
@@ -260,6 +266,18 @@ func (q *openQueries) HistoryRow(ctx context.Context, nid int64) (*History, erro
 func (q *openQueries) HistoryRows(ctx context.Context, nids []int64) ([]*History, error) {
 	list, err := q.Queries.HistoryRows(ctx, nids)
 	return openAll(q, list, err, list...)
+}
+
+// WholeHistories implements Queries.
+func (q *openQueries) WholeHistories(ctx context.Context, keys []Key, mostRows int, mostBytes int64) (Histories, error) {
+	histories, err := q.Queries.WholeHistories(ctx, keys, mostRows, mostBytes)
+	for _, rows := range histories {
+		for _, h := range rows {
+			_, failed := h.decrypt(q.state.keys)
+			err = cmp.Or(err, failed)
+		}
+	}
+	return histories, err
 }
 
 // HistoryPrevious implements Queries.

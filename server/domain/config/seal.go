@@ -183,18 +183,24 @@ func (h *History) open(keys *secret.Keyring) error {
 	if h == nil {
 		return nil
 	}
+	how, err := h.decrypt(keys)
+	if len(h.Content) > 0 && !secret.IsSealed(h.EncryptedDataKey) { // another program may have stored a wrong MD5
+		h.MD5 = MD5(how.Delivered(h.EncryptedDataKey, h.Content))
+	}
+	return err
+}
+
+// decrypt is like open, but keeps the stored MD5.
+func (h *History) decrypt(keys *secret.Keyring) (Sealing, error) {
 	if h.Content == nil {
 		_, h.EncryptedDataKey = secret.Split(h.EncryptedDataKey)
-		return nil
+		return Sealing{}, nil
 	}
 	content, clientKey, how, ok, err := open(keys, h.Key.DataID, h.EncryptedDataKey, h.Content)
 	if ok {
 		h.Content, h.EncryptedDataKey = content, clientKey
 	}
-	if len(h.Content) > 0 && !secret.IsSealed(h.EncryptedDataKey) { // another program may have stored a wrong MD5
-		h.MD5 = MD5(how.Delivered(h.EncryptedDataKey, h.Content))
-	}
-	return err
+	return how, err
 }
 
 // Stored returns h as databases store it: encrypted, if a master key is configured.

@@ -223,7 +223,7 @@ func (s *stageComparison) narrow(ctx context.Context, p ops.FilePair, keys []Key
 
 // rereadSource returns the versions of the source from which a cached comparison was made.
 func (s *stageComparison) rereadSource(ctx context.Context, p ops.FilePair, compared *comparedPair) (*fileHistory, error) {
-	source, err := s.readHistory(ctx, s.c, p.Source, p.TargetKey, s.wordsOf(s.From, s.To).source)
+	source, err := readHistory(ctx, s.ops.Stages.Reader(s.c), p.Source, p.TargetKey, s.wordsOf(s.From, s.To).source)
 	if err != nil {
 		return nil, err
 	}
@@ -231,6 +231,7 @@ func (s *stageComparison) rereadSource(ctx context.Context, p ops.FilePair, comp
 	if !slices.EqualFunc(source.changes, compared.nids[0], sameRow) {
 		return nil, conflict("the history of %s has just changed; try again", p.Source.Key.DataID)
 	}
+	source.useTexts()
 	return source, nil
 }
 

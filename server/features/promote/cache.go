@@ -1,7 +1,6 @@
 package promote
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"runtime/debug"
@@ -9,10 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"time"
 	"unique"
 
-	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/stages"
 	"github.com/nacre-server/nacre/server/content/format"
@@ -112,10 +109,8 @@ const (
 	largeContent = 256 << 10
 	// maxUnfinished limits the queue of comparisons that Service.Run finishes in the background.
 	maxUnfinished = 16
-	// After each background comparison of the stages, Service.Run waits for warmInterval + warmPause * d, where d is how
-	// long the comparison took.
-	warmInterval = time.Minute
-	warmPause    = 20
+	// maxBatchPairs is the maximum number of file pairs whose histories are read together.
+	maxBatchPairs = 25
 )
 
 // comparedPairs caches comparisons by source and target, because each reads and parses the history of two files.
@@ -249,7 +244,7 @@ func stampOf(p ops.FilePair, words stageWords) pairStamp {
 
 // comparePair compares two files, neither of which is secret or encrypted as a whole, and caches the result. If the target
 // lacks the file, the result lists all keys of the source file, and the caller must still set their State with answerNew.
-func (o *Service) comparePair(ctx context.Context, c ops.Caller, p ops.FilePair, words stageWords) (result *comparedPair, _ error) {
+func (o *Service) comparePair(ctx context.Context, r *ops.StageReader, p ops.FilePair, words stageWords) (result *comparedPair, _ error) {
 	cache := o.compared
 	leave, err := cache.enter(ctx, p.Source, p.Target)
 	if err != nil {
@@ -269,15 +264,19 @@ func (o *Service) comparePair(ctx context.Context, c ops.Caller, p ops.FilePair,
 			cache.put(keys, result)
 		}
 	}()
-	source := p.Source.Content.MaskedToRead()
-	looksSame := p.Target != nil && bytes.Equal(mask.Plain(source), mask.Plain(p.Target.Content.MaskedToRead()))
-	if !looksSame || mask.Has(source) { // Files with hidden secrets may only look equal; the history shows if a secret changed.
-		if err := o.compareHistories(ctx, c, p, words, result); err != nil {
+	if !isSurelyEqual(p) {
+		if err := compareHistories(ctx, r, p, words, result); err != nil {
 			return nil, err
 		}
 	}
 	cache.put(keys, result)
 	return result, nil
+}
+
+// isSurelyEqual reports whether two files have no differences, whatever their histories are. That isn't so for files with secrets,
+// because only the history shows whether a secret has changed.
+func isSurelyEqual(p ops.FilePair) bool {
+	return p.Source.HasSameText(p.Target) && !mask.Has(p.Source.Content.MaskedToRead()) && !mask.Has(p.Target.Content.MaskedToRead())
 }
 
 // failedPair returns the result for files that couldn't be compared: one difference that needs a decision.
@@ -292,8 +291,8 @@ func failedPair(p ops.FilePair, words stageWords) *comparedPair {
 	}
 }
 
-func (o *Service) compareHistories(ctx context.Context, c ops.Caller, p ops.FilePair, words stageWords, result *comparedPair) error {
-	source, err := o.readHistory(ctx, c, p.Source, p.TargetKey, words.source)
+func compareHistories(ctx context.Context, r *ops.StageReader, p ops.FilePair, words stageWords, result *comparedPair) error {
+	source, err := readHistory(ctx, r, p.Source, p.TargetKey, words.source)
 	if err != nil {
 		return err
 	}
@@ -302,26 +301,27 @@ func (o *Service) compareHistories(ctx context.Context, c ops.Caller, p ops.File
 	result.keyType = source.Type
 	if p.Target == nil {
 		// Read the target file's last history row, which shows whether the file was deleted.
-		row, err := o.ops.Stages.LastRow(ctx, c, p.TargetKey)
+		row, err := r.LastRow(ctx, p.TargetKey)
 		if row != nil {
 			result.target, result.nids[1] = result.use(&fileHistory{changes: []ops.Version{*row}, oldest: row.NID, oldestMs: row.AtMs})
 		}
+		source.Versions[len(source.Versions)-1].Text = source.currentText() // New reads no other text.
 		result.differences = promotion.New(&source.File)
 		return err
 	}
-	target, err := o.readHistory(ctx, c, p.Target, p.Source.Key, words.target)
+	target, err := readHistory(ctx, r, p.Target, p.Source.Key, words.target)
 	if err != nil {
 		return err
 	}
 	result.target, result.nids[1] = result.use(target)
-	result.differences = promotion.Compare(&source.File, &target.File)
+	result.differences = source.differencesFrom(target)
 	result.dropUnshown()
 	return nil
 }
 
 // cellsOf returns the keys and values of one file, from the cache if possible. The file must not be secret or encrypted as a
 // whole. Call comparedPairs.refresh first.
-func (o *Service) cellsOf(ctx context.Context, c ops.Caller, file *ops.Config) (*comparedPair, error) {
+func (o *Service) cellsOf(ctx context.Context, r *ops.StageReader, file *ops.Config, parsed *format.Contents) (*comparedPair, error) {
 	cache := o.compared
 	keys := [2]config.Key{file.Key}
 	result := &comparedPair{stamp: stampOf(ops.FilePair{Source: file}, stageWords{})}
@@ -333,35 +333,44 @@ func (o *Service) cellsOf(ctx context.Context, c ops.Caller, file *ops.Config) (
 		return nil, err
 	}
 	defer leave()
-	h, err := o.readHistory(ctx, c, file, config.Key{}, nil)
+	h, err := readHistory(ctx, r, file, config.Key{}, nil)
 	if err != nil {
 		return nil, err
 	}
 	result.source, _ = result.use(h)
-	result.cells, result.hasKeys = promotion.Cells(&h.File)
+	h.Parsed = parsed
+	result.cells, result.hasKeys = h.cells()
 	cache.put(keys, result)
 	return result, nil
 }
 
-// compareInTurn compares pairs of files one after another, so that their results are cached. It skips files that are secret or
-// encrypted as a whole.
-func (o *Service) compareInTurn(ctx context.Context, c ops.Caller, pairs []ops.FilePair, words stageWords) error {
+// compareInTurn compares pairs of files one after another, and reads their histories together. No file may be secret or encrypted as a
+// whole.
+func (o *Service) compareInTurn(ctx context.Context, c ops.Caller, pairs []ops.FilePair, words stageWords) ([]*comparedPair, error) {
+	var files []config.Key
 	for _, p := range pairs {
-		if !p.IsReadable() {
-			continue
-		}
-		if _, err := o.comparePair(ctx, c, p, words); err != nil {
-			return err
+		files = append(files, p.Source.Key, p.TargetKey)
+	}
+	reader := o.ops.Stages.Reader(c, files...)
+	results := make([]*comparedPair, len(pairs))
+	for i, p := range pairs {
+		var err error
+		if results[i], err = o.comparePair(ctx, reader, p, words); err != nil {
+			return nil, err
 		}
 	}
-	return nil
+	return results, nil
 }
 
 // finishLater queues pairs of files for Service.Run, which compares them in the background and caches the results. It does
 // nothing if the queue is full.
 func (o *Service) finishLater(pairs []ops.FilePair, words stageWords) {
 	finish := func(ctx context.Context, c ops.Caller) {
-		_ = o.compareInTurn(ctx, c, pairs, words) // A failed comparison isn't cached, so the next request repeats it and gets the error.
+		for batch := range slices.Chunk(pairs, maxBatchPairs) {
+			if _, err := o.compareInTurn(ctx, c, batch, words); err != nil {
+				return // A failed comparison isn't cached, so the next request repeats it and gets the error.
+			}
+		}
 	}
 	select {
 	case o.compared.unfinished <- finish:
@@ -369,39 +378,12 @@ func (o *Service) finishLater(pairs []ops.FilePair, words stageWords) {
 	}
 }
 
-// warm fills the cache by comparing each stage with the stage before it, if it has one.
-func (o *Service) warm(ctx context.Context, c ops.Caller) error {
-	for _, to := range o.ops.Stages.List(c) {
-		if to.Previous.Namespace == "" {
-			continue
-		}
-		if err := o.compared.refresh(ctx, o.ops.Stages); err != nil {
-			return err
-		}
-		if err := o.compareInTurn(ctx, c, o.differingPairs(c, to.Previous, to.Stage), o.wordsOf(to.Previous, to.Stage)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// Run compares the stages in the background to fill the cache, at the server's start and after changes, until ctx ends. It also finishes
-// the comparisons whose callers stopped waiting. c must be allowed to view everything.
+// Run finishes the comparisons whose callers stopped waiting, until ctx ends. c must be allowed to view everything.
 func (o *Service) Run(ctx context.Context, c ops.Caller) error {
-	timer := time.NewTimer(0)
-	defer timer.Stop()
-	var warmed uint64 // the revision of the configurations for which the cache was last filled
 	for {
 		select {
 		case finish := <-o.compared.unfinished:
 			finish(ctx, c)
-		case <-timer.C:
-			start := clock.Mono()
-			revision := o.ops.Configs.Revision()
-			if revision != warmed && o.warm(ctx, c) == nil { // Errors are dropped here; a user who requests the comparison gets them.
-				warmed = revision
-			}
-			timer.Reset(warmInterval + warmPause*clock.Mono().Sub(start))
 		case <-ctx.Done():
 			return nil
 		}

@@ -50,7 +50,7 @@ type PendingQuery struct {
 // yet, so that their histories must be read.
 const (
 	maxQuickFiles = 5000
-	maxQuickReads = 100
+	maxQuickReads = 1000
 )
 
 // ErrTooManyFiles means that a stage is too large for PendingQuery.Quick.
@@ -391,6 +391,7 @@ func (s *stageComparison) compareAll(ctx context.Context, pairs []ops.FilePair) 
 	words := s.wordsOf(s.From, s.To)
 	results := make([]*comparedPair, len(pairs))
 	var uncached []ops.FilePair
+	var positions []int // of the uncached pairs in `pairs`
 	for i, p := range pairs {
 		if !p.IsReadable() {
 			results[i] = s.unreadable(p)
@@ -398,7 +399,7 @@ func (s *stageComparison) compareAll(ctx context.Context, pairs []ops.FilePair) 
 		}
 		results[i] = s.compared.get([2]config.Key{p.Source.Key, p.TargetKey}, stampOf(p, words))
 		if results[i] == nil {
-			uncached = append(uncached, p)
+			uncached, positions = append(uncached, p), append(positions, i)
 		}
 	}
 	if s.Quick && len(uncached) > maxQuickReads {
@@ -407,13 +408,15 @@ func (s *stageComparison) compareAll(ctx context.Context, pairs []ops.FilePair) 
 	}
 	group, groupCtx := errgroup.WithContext(ctx)
 	group.SetLimit(comparers)
-	for i, p := range pairs {
-		if results[i] == nil {
-			group.Go(func() (err error) {
-				results[i], err = s.comparePair(groupCtx, s.c, p, words)
-				return err
-			})
-		}
+	batchSize := min(maxBatchPairs, len(uncached)/comparers+1)
+	for first := 0; first < len(uncached); first += batchSize {
+		group.Go(func() error {
+			batch, err := s.compareInTurn(groupCtx, s.c, uncached[first:min(first+batchSize, len(uncached))], words)
+			for i, result := range batch {
+				results[positions[first+i]] = result
+			}
+			return err
+		})
 	}
 	err := group.Wait()
 	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {

@@ -60,7 +60,7 @@ func TestComparisonChecksItsChanges(t *testing.T) {
 
 func TestQuickComparisonFinishesInTheBackground(t *testing.T) {
 	t.Parallel()
-	p := newPipeline(t, "blue") // it follows no stage, so Run doesn't compare it unasked
+	p := newPipeline(t, "blue")
 	p.addFiles("test", maxQuickReads)
 	quickly := func() error {
 		_, err := p.Promotions.Compare(t.Context(), p.admin, PendingQuery{From: testToProd.From, To: stages.Parse("blue"), Quick: true})

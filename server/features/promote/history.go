@@ -11,9 +11,12 @@ import (
 	"github.com/nacre-server/nacre/server/ops"
 )
 
-// fileHistory has the published versions of a file with their secrets hidden.
+// fileHistory has the published versions of a file. Their texts, with the secrets hidden, are missing until useTexts or useExcerpts has
+// been called.
 type fileHistory struct {
 	promotion.File
+	now    *ops.Config
+	stored *ops.StageHistory
 	// changes[i] is the change that created version i of the file, or the zero value if that change is unknown.
 	changes []ops.Version
 	// oldest is the ID of the oldest history row from which a version was read, or 0 if there is none. oldestMs is its time.
@@ -22,8 +25,8 @@ type fileHistory struct {
 	cutMs int64
 }
 
-func (h *fileHistory) add(text, markedSecrets []byte, change ops.Version, counterpart config.Key) {
-	v := promotion.Version{Text: text, MarkedSecrets: markedSecrets, Set: setOf(&change), AtMs: change.AtMs, Imported: change.Kind == config.NoteImport}
+func (h *fileHistory) add(change ops.Version, counterpart config.Key) {
+	v := promotion.Version{Set: setOf(&change), AtMs: change.AtMs, Imported: change.Kind == config.NoteImport}
 	if nid, _ := config.HistoryRowID(change.Revision); nid == 0 && change.Revision != config.ExternalRevision {
 		v.Revision = change.Revision
 	}
@@ -31,13 +34,15 @@ func (h *fileHistory) add(text, markedSecrets []byte, change ops.Version, counte
 		v.Promoted = change.Origin.Revision
 	}
 	h.Versions = append(h.Versions, v)
-	h.changes = append(h.changes, change)
 }
 
 // stageType returns the format in which a file is parsed for a comparison. It detects the format with the secrets hidden, so that the
 // result reveals nothing about them.
 func stageType(of *ops.Config) format.Type {
-	return format.TypeOf(of.Type, of.Key.DataID, of.Content.MaskedToRead())
+	if t, isNamed := format.Named(of.Type, of.Key.DataID); isNamed {
+		return t
+	}
+	return format.Detect("", of.Content.MaskedToRead())
 }
 
 // isBaseline reports whether a file was created by the first import into its namespace. That import is the stage's starting point, and
@@ -47,17 +52,74 @@ func isBaseline(creation *ops.Version) bool {
 }
 
 // readHistory returns the history of a file. Versions that are secret as a whole are left out.
-func (o *Service) readHistory(ctx context.Context, c ops.Caller, now *ops.Config, counterpart config.Key, words []string) (*fileHistory, error) {
-	masked, err := o.ops.Stages.MaskedVersions(ctx, c, now)
+func readHistory(ctx context.Context, r *ops.StageReader, now *ops.Config, counterpart config.Key, words []string) (*fileHistory, error) {
+	stored, err := r.History(ctx, now)
 	if err != nil {
 		return nil, err
 	}
-	file := promotion.File{Name: now.Key.String(), Type: stageType(now), Words: words, MaxVersions: masked.MaxVersions}
-	h := &fileHistory{File: file, oldest: masked.Oldest, oldestMs: masked.OldestMs, cutMs: masked.CutMs}
-	for i, text := range masked.Texts {
-		h.add(text, masked.MarkedSecrets[i], masked.Changes[i], counterpart)
+	h := &fileHistory{
+		File: promotion.File{
+			Name: now.Key.String(), Type: stageType(now), Words: words, MaxVersions: stored.MaxVersions, Parsed: new(format.Contents),
+		},
+		now: now, stored: stored, changes: stored.Changes, oldest: stored.Oldest, oldestMs: stored.OldestMs, cutMs: stored.CutMs,
+	}
+	for _, change := range stored.Changes {
+		h.add(change, counterpart)
 	}
 	return h, nil
+}
+
+// useTexts gives the versions their whole texts.
+func (h *fileHistory) useTexts() { h.setTexts(h.stored.MaskedTexts(h.Parsed), nil) }
+
+// useExcerpts gives the versions of some files excerpts, which lack the keys that are the same in all of these versions. It reports
+// whether there are such excerpts. The files must share File.Parsed.
+func useExcerpts(files ...*fileHistory) bool {
+	var stored []*ops.StageHistory
+	for _, h := range files {
+		if h.Type != files[0].Type {
+			return false
+		}
+		stored = append(stored, h.stored)
+	}
+	all := ops.MaskedExcerpts(files[0].Type, stored, files[0].Parsed)
+	for i, texts := range all {
+		files[i].setTexts(texts, files[i].currentText)
+	}
+	return all != nil
+}
+
+func (h *fileHistory) currentText() []byte { return h.now.Content.Using(h.Parsed).MaskedToRead() }
+
+func (h *fileHistory) setTexts(texts []ops.MaskedText, whole func() []byte) {
+	for i, t := range texts {
+		h.Versions[i].Text, h.Versions[i].MarkedSecrets = t.Text, t.MarkedSecrets
+	}
+	h.Whole = whole
+}
+
+// differencesFrom compares the file, as the source, with a target. It parses only excerpts of their versions if it can.
+func (h *fileHistory) differencesFrom(target *fileHistory) []promotion.Difference {
+	target.Parsed = h.Parsed
+	if useExcerpts(h, target) {
+		if differences, ok := promotion.CompareExcerpts(&h.File, &target.File); ok {
+			return differences
+		}
+	}
+	h.useTexts()
+	target.useTexts()
+	return promotion.Compare(&h.File, &target.File)
+}
+
+// cells returns the keys of the file. It parses only excerpts of its earlier versions if it can.
+func (h *fileHistory) cells() (_ []promotion.Cell, hasKeys bool) {
+	if len(h.Versions) > 1 && useExcerpts(h) {
+		if cells, ok := promotion.Cells(&h.File); ok {
+			return cells, true
+		}
+	}
+	h.useTexts()
+	return promotion.Cells(&h.File)
 }
 
 // unchangedSince returns the IDs of the keys that have the same value now as in an earlier version, or "" for an unchanged

@@ -7,6 +7,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/stages"
+	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/promotion"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
@@ -87,8 +88,13 @@ func (o *Service) Keys(ctx context.Context, c ops.Caller, k config.Key) (*KeyTab
 		t.Columns = append(t.Columns, KeyColumn{Counterpart: file})
 	}
 	rows := make(map[string]int)
+	var parsed *format.Contents
 	for column := range t.Columns {
-		if err := o.addColumn(ctx, c, t, rows, column); err != nil {
+		// Stages with equal texts share one parse. The parsed texts of other stages aren't kept, because they take much memory.
+		if column == 0 || !files[column].Config.HasSameText(files[column-1].Config) {
+			parsed = new(format.Contents)
+		}
+		if err := o.addColumn(ctx, c, t, rows, column, parsed); err != nil {
 			return nil, err
 		}
 	}
@@ -122,7 +128,7 @@ func (t *KeyTable) differs(row *KeyRow) bool {
 }
 
 // addColumn fills in the cells of a column. `rows` has the index of each ID.
-func (o *Service) addColumn(ctx context.Context, c ops.Caller, t *KeyTable, rows map[string]int, index int) error {
+func (o *Service) addColumn(ctx context.Context, c ops.Caller, t *KeyTable, rows map[string]int, index int, parsed *format.Contents) error {
 	column := &t.Columns[index]
 	if !column.Config.IsReadable() {
 		column.Problem = ColumnSecret
@@ -130,7 +136,7 @@ func (o *Service) addColumn(ctx context.Context, c ops.Caller, t *KeyTable, rows
 	if !column.hasKeys() {
 		return nil
 	}
-	listed, err := o.cellsOf(ctx, c, column.Config)
+	listed, err := o.cellsOf(ctx, o.ops.Stages.Reader(c, column.Key), column.Config, parsed)
 	if err != nil {
 		return err
 	}

@@ -80,6 +80,10 @@ func TestNamedSectionSelectsNoSimilarOne(t *testing.T) {
 // panickingQueries panics when the history of b.yaml is read.
 type panickingQueries struct{ config.Queries }
 
+func (panickingQueries) WholeHistories(context.Context, []config.Key, int, int64) (config.Histories, error) {
+	return nil, nil
+}
+
 func (q panickingQueries) Revisions(ctx context.Context, k config.Key, before uint64, most int) ([]config.Revision, error) {
 	if k.DataID == "b.yaml" && most > 1 {
 		panic("a bug")
@@ -93,7 +97,6 @@ func TestPanicIsAProblemOfOneFile(t *testing.T) {
 	p.publish("test", "a.yaml", "x: 4\nz: 1\n")
 	p.publish("test", "b.yaml", "n: 1\n")
 	p.d.Configs.Queries = panickingQueries{p.d.Configs.Queries}
-	p.must(p.Promotions.warm(t.Context(), p.System()))
 	p.expectOpen(testToProd, "a.yaml:x b.yaml:")
 	plan, err := p.Promotions.Release(t.Context(), p.admin, toProd(NamedChoice{File: "b.yaml"}), "")
 	p.must(err)

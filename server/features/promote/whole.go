@@ -51,7 +51,7 @@ func (s *stageComparison) addLastSet(ctx context.Context, p ops.FilePair, k *Key
 	if s.Quick {
 		return nil
 	}
-	row, err := s.ops.Stages.LastRow(ctx, s.c, p.Source.Key)
+	row, err := s.ops.Stages.Reader(s.c).LastRow(ctx, p.Source.Key)
 	if row != nil && setOf(row) != "" {
 		k.AddSet(setOf(row))
 	}

@@ -126,6 +126,13 @@ func (q *queries) KeysWithRemoval(ctx context.Context, keys []config.Key, word s
 	})
 }
 
+// WholeHistories implements config.Queries.
+func (q *queries) WholeHistories(ctx context.Context, keys []config.Key, mostRows int, mostBytes int64) (config.Histories, error) {
+	return with(ctx, q, func(ctx context.Context, to config.Queries) (config.Histories, error) {
+		return to.WholeHistories(ctx, keys, mostRows, mostBytes)
+	})
+}
+
 // HistoryPrevious implements config.Queries.
 func (q *queries) HistoryPrevious(ctx context.Context, configID int64) (*config.History, error) {
 	return with(ctx, q, func(ctx context.Context, to config.Queries) (*config.History, error) {
