@@ -198,9 +198,6 @@ func (o Configs) disturbances(by *authority, ch *candidate) (list []Disturbance)
 		if isOwn || !sameVersion || Requests(o).IsStale(r) || o.likenessAfter(by.caller, ch) == identical {
 			continue
 		}
-		if own == nil && by.previews() && Requests(o).alreadyHas(by.caller, r, ch) {
-			continue
-		}
 		d := Disturbance{Key: ch.Key, Kind: OfRequest, Effect: Stale, Request: r.ID}
 		if r.PublishMs != 0 {
 			d.Kind = OfSchedule
@@ -268,7 +265,9 @@ func (o Configs) effectOfPublish(c Caller, ch *candidate, g *config.Gray, isRoll
 
 // previewDisturbances also tries the merges, unless a conflict could confirm a guess of a secret.
 func (o Configs) previewDisturbances(ctx context.Context, by *authority, ch *candidate) []Disturbance {
-	list := o.disturbances(by, ch)
+	list := slices.DeleteFunc(o.disturbances(by, ch), func(d Disturbance) bool {
+		return d.Effect == Stale && by.request == nil && Requests(o).alreadyHas(ctx, by.caller, d.Request, ch)
+	})
 	it := o.d.Configs.Item(ch.Key)
 	for i := range list {
 		d := &list[i]

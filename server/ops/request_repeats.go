@@ -84,17 +84,25 @@ func (o Requests) hasSameItems(earlier, r *review.Request) bool {
 }
 
 // alreadyHas reports whether a change needs an approval, and a pending request has its content. Submitting the change then doesn't
-// make that request stale. As in findSame, guessed secrets match only the caller's own requests.
-func (o Requests) alreadyHas(c Caller, r *review.Request, ch *candidate) bool {
-	becomesRequest := o.Requires(r.Namespace) && !ch.Note.Emergency && !ch.Remove
-	if !becomesRequest || !isSameTime(r, &review.Request{}) || !c.mayAll(auth.View, r) {
-		return false
-	}
-	if r.Author != c.Name() && Configs(o).typedSecrets(c, ch) != "" {
+// make that request stale. As in findSame, a guessed secret matches only the same guess in the caller's own request, because a match
+// with the stored secret would confirm it.
+func (o Requests) alreadyHas(ctx context.Context, c Caller, id uint64, ch *candidate) bool {
+	r := o.d.Requests.Get(id)
+	becomesRequest := o.Requires(ch.Key.Namespace) && ch.approval == nil && !ch.Note.Emergency
+	if r == nil || !becomesRequest || ch.Remove {
 		return false
 	}
 	md5 := config.MD5(ch.Content)
-	return slices.ContainsFunc(r.Items, func(it review.Item) bool { return r.Key(&it) == ch.Key && it.MD5 == md5 })
+	at := slices.IndexFunc(r.Items, func(it review.Item) bool { return r.Key(&it) == ch.Key && it.MD5 == md5 })
+	if at < 0 || !isSameTime(r, &review.Request{}) || !c.mayAll(auth.View, r) {
+		return false
+	}
+	items, err := o.load(ctx, r)
+	if err != nil { // The warning stays.
+		return false
+	}
+	typed := Configs(o).typedSecrets(c, ch)
+	return items[at].Typed == typed && (typed == "" || r.Author == c.Name())
 }
 
 // comparableContents returns the contents of a request as a repeat of it would encode them now. Its namespace may have been

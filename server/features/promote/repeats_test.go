@@ -70,3 +70,22 @@ func TestRepeatedRequestIsNotCalledStale(t *testing.T) {
 		})
 	}
 }
+
+func TestWarningAboutOwnRequestConfirmsNoGuess(t *testing.T) {
+	t.Parallel()
+	p := newPipeline(t, "prod")
+	anna := p.addUser("anna", map[string]string{"test": "v", "prod": "vw"})
+	p.publish("prod", "a.yaml", "x: 3\npassword: two-2\n")
+	p.publish("test", "a.yaml", "x: 3\npassword: one-1\n")
+	p.publish("test", "a.yaml", "x: 3\npassword: one-2\n")
+	p.publish("test", "a.yaml", "x: 4\npassword: one-2\n")
+	p.must(p.Requests.SetPolicy(t.Context(), p.admin, "prod", true))
+	_, err := p.Promotions.Release(t.Context(), anna, toProd(), "")
+	p.must(err)
+	p.flush()
+	plan, err := p.Promotions.CheckRelease(t.Context(), anna, toProd(NamedChoice{File: "a.yaml", Key: "password", Value: new("two-2")}))
+	p.must(err)
+	if got := strings.Join(plan.Targets[0].Warnings, "\n"); !strings.Contains(got, "becomes stale") {
+		t.Errorf("got the warnings %q for a right guess, want one about a stale request, as for a wrong guess", got)
+	}
+}
