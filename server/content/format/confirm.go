@@ -8,7 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
-// This file double-checks the result of a FieldEditor with independent code. It parses the content again, and flattens the tree to the
+// This file double-checks the result of a FieldEditor with independent code. It flattens the syntax tree of the content to the
 // properties that a Spring application would get. It must not use Match, Items or Field.Value: the editor relies on them, so a bug in them
 // would affect the edit and the check alike.
 
@@ -42,14 +42,14 @@ type flatContent struct {
 	typ Type
 	// all has every property of the content, even a property that is overridden by a later one with the same key.
 	all []property
-	at  map[address]property
+	at  map[address]*property
 	// brackets maps a path prefix to the bracketed texts that follow it, such as hosts to [0] and [1]. If these texts are the indexes 0 to
 	// n, the prefix is a list, and `lists` has the properties in it.
 	brackets map[address]map[string]bool
 	lists    map[address][]property
-	// keys finds the addresses of properties and lists by their relaxed path, which is the same for max-size and maxSize. The addresses are
-	// in the content's order.
-	keys map[string][]address
+	// keys has the addresses of the properties and lists, in the content's order. byName is built when it is needed; see named.
+	keys  []address
+	byName map[string][]address
 }
 
 func (o *Outline) flattenTree() (*flatContent, error) { return flattenTree(o.others.Of(o.typ, o.text)) }
@@ -59,10 +59,7 @@ func flattenTree(content *Content) (*flatContent, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &flatContent{
-		typ: d.Type, at: make(map[address]property), brackets: make(map[address]map[string]bool),
-		lists: make(map[address][]property), keys: make(map[string][]address),
-	}
+	c := &flatContent{typ: d.Type, brackets: make(map[address]map[string]bool), lists: make(map[address][]property)}
 	for i, v := range d.Values {
 		if v.Kind == List {
 			c.add(address{i + 1, ""}, v)
@@ -72,22 +69,39 @@ func flattenTree(content *Content) (*flatContent, error) {
 		}
 	}
 	c.findLists()
-	seen := make(map[address]bool)
-	for _, p := range c.all {
-		if seen[p.address] {
-			continue
+	c.at = make(map[address]*property, len(c.all))
+	distinct := make([]address, 0, len(c.all))
+	for i := range c.all {
+		p := &c.all[i]
+		if c.at[p.address] == nil {
+			distinct = append(distinct, p.address)
 		}
-		seen[p.address] = true
-		for _, key := range c.keysOf(p.address) {
+		c.at[p.address] = p
+	}
+	c.keys = make([]address, 0, len(distinct))
+	for _, at := range distinct {
+		for _, key := range c.keysOf(at) {
 			if len(c.lists[key]) == 0 {
-				c.keys[c.relaxed(key.path)] = append(c.keys[c.relaxed(key.path)], key)
+				c.keys = append(c.keys, key)
 			}
-			if key != p.address {
-				c.lists[key] = append(c.lists[key], c.at[p.address])
+			if key != at {
+				c.lists[key] = append(c.lists[key], *c.at[at])
 			}
 		}
 	}
 	return c, nil
+}
+
+// named returns the keys with a relaxed path, which is the same for max-size and maxSize.
+func (c *flatContent) named(relaxed string) []address {
+	if c.byName == nil {
+		c.byName = make(map[string][]address, len(c.keys))
+		for _, key := range c.keys {
+			name := c.relaxed(key.path)
+			c.byName[name] = append(c.byName[name], key)
+		}
+	}
+	return c.byName[relaxed]
 }
 
 // name returns a key's name as it appears in a path. In YAML and properties, the name is unchanged, because Spring reads a.b
@@ -129,7 +143,7 @@ func (c *flatContent) add(at address, v *Value) {
 	case c.typ == YAML:
 		p.text = v.springText
 	}
-	c.all, c.at[at] = append(c.all, p), p
+	c.all = append(c.all, p)
 }
 
 func (c *flatContent) findLists() {
@@ -234,7 +248,9 @@ func changesOtherKey(key string) error {
 // set the Spring profile of a newly added document.
 func (c *confirmation) isChanged(p property) bool {
 	isNewCondition := p.document > len(c.original.about) && isCondition(Canonical(p.path))
-	return p.kind != Object && !isNewCondition && c.before.at[p.address] != c.after.at[p.address]
+	before, after := c.before.at[p.address], c.after.at[p.address]
+	isSame := before != nil && after != nil && *before == *after
+	return p.kind != Object && !isNewCondition && !isSame
 }
 
 func (c *confirmation) isSelected(side *flatContent, p property) bool {
@@ -249,10 +265,10 @@ func (c *confirmation) find(side *flatContent, f *Field) []address {
 	inProfile := func(key address) bool {
 		return c.original.hasProfile(key.document, f.Profile) || c.Fields.hasProfile(key.document, f.Profile)
 	}
-	hasExact := slices.ContainsFunc(slices.Concat(c.before.keys[name], c.after.keys[name]), func(key address) bool {
+	hasExact := slices.ContainsFunc(slices.Concat(c.before.named(name), c.after.named(name)), func(key address) bool {
 		return key.path == path && inProfile(key)
 	})
-	return slices.DeleteFunc(slices.Clone(side.keys[name]), func(key address) bool { return !inProfile(key) || hasExact && key.path != path })
+	return slices.DeleteFunc(slices.Clone(side.named(name)), func(key address) bool { return !inProfile(key) || hasExact && key.path != path })
 }
 
 // indexedPath returns the path of a field of any content, with the indexes that its items have in the edited content.

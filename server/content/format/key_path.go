@@ -43,7 +43,12 @@ func isIndex(s step) bool { return s.index() >= 0 }
 type keyPath []step
 
 func (p keyPath) String() string {
+	size := 0
+	for _, s := range p {
+		size += len(s.name) + len(".")
+	}
 	var b strings.Builder
+	b.Grow(size)
 	for i, s := range p {
 		if i > 0 && !s.inBrackets() {
 			b.WriteByte('.')

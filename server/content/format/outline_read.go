@@ -21,9 +21,10 @@ func (o *Outline) read(s *pairs) {
 		o.addDocument(base)
 		(&propParser{report: o.report, s: s, outline: o}).all()
 	case YAML:
-		documents := yamlDocuments(o.report, s)
+		parser := newYAMLParser(o.report, s)
+		documents := parser.documents()
 		if len(o.list) == 0 {
-			o.readYAML(documents)
+			o.readYAML(parser, documents)
 		}
 	case JSON:
 		o.isJSON = true
@@ -222,9 +223,9 @@ type yamlOutliner struct {
 	anchors map[*yaml.Node]*entry
 }
 
-func (o *Outline) readYAML(documents []*yaml.Node) {
+func (o *Outline) readYAML(parser *yamlParser, documents []*yaml.Node) {
 	_, base := o.body()
-	y := &yamlOutliner{o, &yamlParser{report: o.report, base: base}, make(map[*yaml.Node]*entry)}
+	y := &yamlOutliner{o, parser, make(map[*yaml.Node]*entry)}
 	for _, n := range documents {
 		document := o.addDocument(y.parser.offset(n.Line, n.Column))
 		if len(n.Content) == 1 && !isEmptyNode(n.Content[0]) {

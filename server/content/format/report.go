@@ -79,8 +79,12 @@ func (r *report) lineStarts() []int {
 		return r.lines
 	}
 	r.lines = make([]int, 1, 2+bytes.Count(r.text, []byte{'\n'}))
+	breaks := "\n" // one character is found much faster than one of two
+	if bytes.IndexByte(r.text, '\r') >= 0 {
+		breaks = "\r\n"
+	}
 	for i := 0; i < len(r.text); i++ {
-		next := bytes.IndexAny(r.text[i:], "\r\n")
+		next := bytes.IndexAny(r.text[i:], breaks)
 		if next < 0 {
 			break
 		}

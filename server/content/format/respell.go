@@ -99,7 +99,7 @@ func (e *FieldEditor) Respell(all []Respelling, edited []*Field) error {
 		return cantRespell(all[0].At.Key)
 	}
 	for _, f := range edited {
-		for _, key := range c.before.keys[f.Name()] {
+		for _, key := range c.before.named(f.Name()) {
 			c.selected[key] = c.selected[key] || e.Fields.hasProfile(key.document, f.Profile)
 		}
 	}

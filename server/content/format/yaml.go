@@ -36,26 +36,32 @@ type yamlParser struct {
 // place is a position as go-yaml counts it, with its offset.
 type place struct{ line, column, at int }
 
-func parseYAML(r *report, s *pairs) { yamlDocuments(r, s) }
+func parseYAML(r *report, s *pairs) { newYAMLParser(r, s).documents() }
 
-// yamlDocuments is the parser of YAML. It returns the documents, nil after an error that ends the parsing.
-func yamlDocuments(r *report, s *pairs) []*yaml.Node {
+func newYAMLParser(r *report, s *pairs) *yamlParser {
+	_, base := r.body()
+	return &yamlParser{report: r, s: s, base: base, sizes: make(map[*yaml.Node]size), used: make(map[*yaml.Node]bool)}
+}
+
+// documents checks the content. It returns the documents, nil after an error that ends the parsing.
+func (p *yamlParser) documents() []*yaml.Node {
+	r, s := p.report, p.s
 	text, base := r.body()
-	p := &yamlParser{report: r, s: s, base: base, sizes: make(map[*yaml.Node]size), used: make(map[*yaml.Node]bool)}
-	if i := bytes.IndexFunc(text, isControl); i >= 0 {
+	nodes, err := r.yamlNodes()
+	p.lines = nodes.lines
+	if i := nodes.control; i >= 0 {
 		_, n := utf8.DecodeRune(text[i:])
 		r.fail("yamlControl", base+i, base+i+n)
 		return nil
 	}
-	if workOf(text) > mostWork {
+	if nodes.isTooLarge {
 		r.warn("yamlLarge", base, base, mostWork)
 		s.tooLarge()
 		return nil
 	}
-	if n := utf8.RuneCount(text); n > javaLimit {
-		r.warn("yamlJava", base, base, n, javaLimit)
+	if len(text) > javaLimit && utf8.RuneCount(text) > javaLimit {
+		r.warn("yamlJava", base, base, utf8.RuneCount(text), javaLimit)
 	}
-	nodes, err := r.yamlNodes()
 	docs := nodes.documents
 	for _, mark := range nodes.comments {
 		at := p.offset(mark.Line, mark.Column)
@@ -87,16 +93,26 @@ func yamlDocuments(r *report, s *pairs) []*yaml.Node {
 	return docs
 }
 
-// yamlNodes are the results of loadYAML.
+// yamlNodes is a parsed YAML text. Its offsets start after the byte order mark.
 type yamlNodes struct {
+	// control is the offset of the first control character, or -1. A text that has one, or is too large, isn't parsed.
+	control    int
+	isTooLarge bool
+	// documents and comments are the results of loadYAML, and lines that of yamlLines.
 	documents []*yaml.Node
 	comments  []yaml.Mark
+	lines     []int
 }
 
 // yamlNodes parses the text, unless an earlier pass has.
 func (r *report) yamlNodes() (yamlNodes, error) {
 	return cmp.Or(r.nodes, new(once[yamlNodes])).get(func() (nodes yamlNodes, err error) {
-		nodes.documents, nodes.comments, err = loadYAML(r.text)
+		text, _ := r.body()
+		nodes.control, nodes.isTooLarge = bytes.IndexFunc(text, isControl), workOf(text) > mostWork
+		if nodes.control < 0 && !nodes.isTooLarge {
+			nodes.lines = yamlLines(text)
+			nodes.documents, nodes.comments, err = loadYAML(r.text)
+		}
 		return nodes, err
 	})
 }
@@ -230,22 +246,20 @@ func (p *yamlParser) walk(n *yaml.Node, depth int) bool {
 
 func (p *yamlParser) duplicates(n *yaml.Node) {
 	type name struct{ tag, value string }
-	var seen map[name]int
+	seen := make(map[name]*yaml.Node, len(n.Content)/2)
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		k := n.Content[i]
-		if k.Kind != yaml.ScalarNode || isMerge(k) || len(n.Content) == 2 {
+		if k.Kind != yaml.ScalarNode || isMerge(k) {
 			continue
 		}
-		if seen == nil {
-			seen = make(map[name]int, len(n.Content)/2)
-		}
 		id := name{k.ShortTag(), k.Value}
-		if line, twice := seen[id]; twice {
+		if first := seen[id]; first != nil {
+			line := p.line(p.offset(first.Line, 1)) // finding its column could take as long as the line is
 			at := p.offset(k.Line, k.Column)
 			p.fail("yamlDuplicate", at, at+len(k.Value), shown(k.Value), line)
 			continue
 		}
-		seen[id] = p.line(p.offset(k.Line, k.Column))
+		seen[id] = k
 	}
 }
 

@@ -159,6 +159,9 @@ func (m *matcher) levelOfName(name string) level {
 
 func isHarmless(value string) bool {
 	value = strings.TrimSpace(value)
+	if len(value) > len("false") && strings.IndexByte("$@{", value[0]) < 0 { // most values, which the expression would refuse slowly
+		return false
+	}
 	return len(value) < 200 && harmless.MatchString(strings.ToLower(value))
 }
 

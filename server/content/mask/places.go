@@ -166,6 +166,17 @@ var (
 	profile   = regexp.MustCompile(`^[\w.]*(?:on-profile|profiles) *[:=] *(\S.*)`)
 )
 
+// profileIn returns the profiles to which a line restricts its document, "" for any other line.
+func profileIn(line string) string {
+	if !strings.Contains(line, "profile") { // much faster than the expression
+		return ""
+	}
+	if m := profile.FindStringSubmatch(line); m != nil {
+		return m[1]
+	}
+	return ""
+}
+
 func hash(text string) uint64 { return maphash.String(seed, text) }
 
 // locate sets the places of the secrets, with the masked text read as type t.
@@ -247,11 +258,11 @@ func (h *sheet) locateInLines(visible func(from, to int) string) {
 		to = lineEnd(h.masked, from, len(h.masked))
 		line := strings.TrimSpace(visible(from, to))
 		own, indent, dash := hash(line), indentOf(h.masked[from:to]), strings.HasPrefix(line, "- ")
-		if documents.MatchString(line) {
+		if strings.Contains(line, "---") && documents.MatchString(line) {
 			several = several || lead != 0
 			endDocument()
-		} else if m := profile.FindStringSubmatch(line); m != nil {
-			profiles += hash(m[1])
+		} else if name := profileIn(line); name != "" {
+			profiles += hash(name)
 		}
 		p := parent{}
 		if line != "" && line[0] != '#' {

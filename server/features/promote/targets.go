@@ -43,8 +43,6 @@ type Release struct {
 	SkipApproval bool
 	// PlansAgain says that the caller plans the changes with ops.Configs.Plan, and takes its warnings from there.
 	PlansAgain bool
-
-	writes bool // a dry run or a publish follows the plan
 }
 
 // ReleaseTarget is the plan for one target and, after Service.Release, its result.
@@ -284,9 +282,7 @@ func (o *Service) addChanges(ctx context.Context, c ops.Caller, plan *ReleasePla
 				own.Parsed = parsed
 				t.Warnings = append(t.Warnings, o.ops.Rollouts.WarningsOf(ctx, c, own)...)
 			}
-			if r.PlansAgain || r.writes {
-				carrier.Attach(&f.Change, parsed)
-			}
+			carrier.Attach(&f.Change, parsed)
 		}
 	}
 	return nil
@@ -341,7 +337,6 @@ func (o *Service) planToWrite(ctx context.Context, c ops.Caller, r Release) (_ *
 	if !slices.ContainsFunc(r.Targets, writes) {
 		return nil, o.ops.Configs.RequireSome(c, auth.Write, r.Targets[0].Namespace)
 	}
-	r.writes = true
 	plan, err := o.PlanRelease(ctx, c, r)
 	if err != nil {
 		return nil, err
