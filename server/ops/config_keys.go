@@ -39,7 +39,7 @@ func (o Configs) Value(ctx context.Context, c Caller, k config.Key, key format.K
 		}
 		defer leave()
 	}
-	now, outline, err := o.outline(c, k)
+	now, outline, err := o.outline(c, k, nil)
 	if err != nil {
 		return SingleValue{}, err
 	}
@@ -65,7 +65,7 @@ func (o Configs) Value(ctx context.Context, c Caller, k config.Key, key format.K
 }
 
 // outline parses the published content as the caller sees it, so that no result depends on a secret that they may not read.
-func (o Configs) outline(c Caller, k config.Key) (Content, *format.Outline, error) {
+func (o Configs) outline(c Caller, k config.Key, parsed *format.Contents) (Content, *format.Outline, error) {
 	e := o.formal(k)
 	if e == nil {
 		return Content{}, nil, cmp.Or(o.d.doubt(), error(config.NotFound(k)))
@@ -73,12 +73,12 @@ func (o Configs) outline(c Caller, k config.Key) (Content, *format.Outline, erro
 	if e.Opaque() {
 		return Content{}, nil, fault.New(fault.Invalid, "%s was encrypted by a client, so the server can't read its keys", k)
 	}
-	now := o.formalContent(e)
+	now := o.formalContent(e).Using(parsed)
 	text := c.workingText(now)
 	if now.IsSecret() && IsPlaceholder(text) {
 		return Content{}, nil, fault.New(fault.Denied, "%s has the tag %s, so its keys need an API login with the permission r", k, config.TagSecret)
 	}
-	outline, err := format.NewOutline(format.TypeOf(e.Type, k.DataID, text), text)
+	outline, err := parsed.Of(format.TypeOf(e.Type, k.DataID, text), text).NewOutline()
 	if err != nil {
 		return Content{}, nil, keyFault(k, err)
 	}
@@ -155,7 +155,8 @@ func (o Configs) editKeysInTurn(ctx context.Context, c Caller, kc KeyChange) (Ke
 }
 
 func (o Configs) editKeysOnce(ctx context.Context, c Caller, kc *KeyChange) (KeyResult, error) {
-	now, outline, err := o.outline(c, kc.Key)
+	parsed := new(format.Contents)
+	now, outline, err := o.outline(c, kc.Key, parsed)
 	if err != nil {
 		return KeyResult{}, err
 	}
@@ -173,12 +174,12 @@ func (o Configs) editKeysOnce(ctx context.Context, c Caller, kc *KeyChange) (Key
 	if err != nil {
 		return KeyResult{}, err
 	}
-	after := outline.Content() // the outline is large, and not needed any more
+	after := outline.Content()
 	if !bytes.Equal(before, after) {
 		if uncoversSecret(now, kc.Edits) {
 			return KeyResult{}, hiddenFault(kc.Key, "this change would make a hidden value visible; change or remove that value with it")
 		}
-		if err := o.submitKeys(ctx, c, kc, now.pinned(after), &r); err != nil {
+		if err := o.submitKeys(ctx, c, kc, now.withText(now.pinned(after)), &r); err != nil {
 			return KeyResult{}, err
 		}
 		r.before, r.after = now.withText(before), now.withText(after)
@@ -217,7 +218,7 @@ func uncoversSecret(now Content, edits []format.Edit) bool {
 	}
 	edits = slices.DeleteFunc(slices.Clone(edits), func(e format.Edit) bool { return mask.Has([]byte(e.Value)) }) // Write judges these
 	return now.v.secrets.Rules().Uncovers(now.version(), func(masked []byte) []byte {
-		outline, err := format.NewOutline(now.keyType(), masked)
+		outline, err := now.v.parsed.Of(now.keyType(), masked).NewOutline()
 		if err != nil {
 			return nil // only the search by lines hides more than a value, and that depends on no other key
 		}
@@ -231,9 +232,9 @@ func uncoversSecret(now Content, edits []format.Edit) bool {
 }
 
 // submitKeys publishes or requests the edited content of the version in r, and completes r.
-func (o Configs) submitKeys(ctx context.Context, c Caller, kc *KeyChange, content []byte, r *KeyResult) (err error) {
-	ch := Change{Rollout: kc.Rollout, PublishRequest: config.PublishRequest{
-		Key: kc.Key, Content: content, IfRevision: r.Revision, Keep: config.AllFields &^ config.FieldDataKey,
+func (o Configs) submitKeys(ctx context.Context, c Caller, kc *KeyChange, edited Content, r *KeyResult) (err error) {
+	ch := Change{Rollout: kc.Rollout, Parsed: edited.v.parsed, PublishRequest: config.PublishRequest{
+		Key: kc.Key, Content: edited.v.text, IfRevision: r.Revision, Keep: config.AllFields &^ config.FieldDataKey,
 	}}
 	ch.RevisionIsBase = kc.IfRevision == 0 && kc.IfMatch == ""
 	if !kc.Request {

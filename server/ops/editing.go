@@ -54,7 +54,7 @@ func (o Configs) Filled(ctx context.Context, c Caller, ch Change) (Content, erro
 	if _, err := o.fillSecrets(ctx, c, &ch); err != nil {
 		return Content{}, err
 	}
-	return o.AsContent(ch.Key, ch.Type, ch.Content), nil
+	return o.AsContent(ch.Key, ch.Type, ch.Content).Using(ch.Parsed), nil
 }
 
 // PartlyFilled is like Filled, but leaves the placeholders in the text that can't be replaced.
@@ -139,7 +139,7 @@ func (o Configs) Concealed(ctx context.Context, c Caller, ch Change) []byte {
 	}
 	for _, of := range versions {
 		if of.v != nil {
-			ch.Content = hideAsIn(of, ch.Type, ch.Content)
+			ch.Content = hideAsIn(of.Using(ch.Parsed), ch.Type, ch.Content)
 		}
 	}
 	return ch.Content
@@ -251,7 +251,7 @@ func (o Configs) Substitute(in *Config, find, with string) (_ Change, matches in
 }
 
 // CheckChange returns the syntax problems of a content that would replace e, which is nil for a new file.
-func (e *Config) CheckChange(typ, dataID string, content []byte) []format.Problem {
+func (e *Config) CheckChange(parsed *format.Contents, typ, dataID string, content []byte) []format.Problem {
 	var published []byte
 	if e != nil && format.TypeOf(typ, dataID, content) == format.JSON {
 		published = e.Content.Masked()
@@ -259,5 +259,5 @@ func (e *Config) CheckChange(typ, dataID string, content []byte) []format.Proble
 	if IsPlaceholder(published) { // the result must not depend on a content that is secret as a whole
 		return format.CheckConfig(typ, dataID, content)
 	}
-	return format.CheckChange(typ, dataID, published, content)
+	return parsed.CheckChange(typ, dataID, published, content)
 }

@@ -20,7 +20,7 @@ func (o Configs) KeyEdit(ctx context.Context, c Caller, k config.Key, edits ...f
 		return ch, false, err
 	}
 	defer leave()
-	now, outline, err := o.outline(c, k)
+	now, outline, err := o.outline(c, k, nil)
 	if err != nil {
 		return ch, false, err
 	}

@@ -48,7 +48,7 @@ type flatContent struct {
 	brackets map[address]map[string]bool
 	lists    map[address][]property
 	// keys has the addresses of the properties and lists, in the content's order. byName is built when it is needed; see named.
-	keys  []address
+	keys   []address
 	byName map[string][]address
 }
 

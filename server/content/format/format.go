@@ -102,8 +102,12 @@ func (c *Content) Check() []Problem {
 // CheckConfig is Check in the format of TypeOf. If the stored type doesn't name that format, all problems except
 // merge conflicts are warnings. A content that only resembles the detected format is checked as Text.
 func CheckConfig(stored, dataID string, content []byte) []Problem {
+	return checkConfig(nil, stored, dataID, content)
+}
+
+func checkConfig(parsed *Contents, stored, dataID string, content []byte) []Problem {
 	t := TypeOf(stored, dataID, content)
-	problems := Check(t, content)
+	problems := parsed.Of(t, content).Check()
 	if t == Text || string(t) == stored {
 		return problems
 	}

@@ -104,7 +104,12 @@ func FirstJSONComment(content []byte) (_ Problem, ok bool) {
 // CheckChange is CheckConfig for a content that replaces `published`, which is empty for a new file. It also warns if
 // JSON gets its first comment or trailing comma, because the file's applications may not accept these.
 func CheckChange(stored, dataID string, published, content []byte) []Problem {
-	problems := CheckConfig(stored, dataID, content)
+	return (*Contents)(nil).CheckChange(stored, dataID, published, content)
+}
+
+// CheckChange is the function CheckChange as a step of a job.
+func (s *Contents) CheckChange(stored, dataID string, published, content []byte) []Problem {
+	problems := checkConfig(s, stored, dataID, content)
 	if TypeOf(stored, dataID, content) != JSON {
 		return problems
 	}

@@ -1,6 +1,7 @@
 package format
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -108,6 +109,11 @@ func (e *entry) path() keyPath {
 // NewOutline parses a content. It returns the faults of Parse, and an Invalid fault if the format has no tree.
 func NewOutline(t Type, content []byte) (*Outline, error) {
 	return NewContent(t, content).newOutline(content, mostEntries)
+}
+
+// NewOutline is the function NewOutline for this content, which edits of the outline leave as it is.
+func (c *Content) NewOutline() (*Outline, error) {
+	return c.newOutline(bytes.Clone(c.text), mostEntries)
 }
 
 // reread returns an outline of another text of the same job, which edits may modify.

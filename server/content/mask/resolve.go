@@ -308,6 +308,7 @@ func (x *resolver) take(was, s *secret) {
 // Uncovers reports whether an edit, made in the masked text of a version, leaves a placeholder where a value is no longer
 // hidden. It builds no sheets, which take too long for a large content that is full of secrets.
 func (r *Rules) Uncovers(v Version, edit func(masked []byte) []byte) bool {
+	r = r.Using(v.Parsed)
 	spans, _ := r.find(v.Type, v.Text)
 	if len(spans) == 0 {
 		return false

@@ -206,7 +206,7 @@ func (a *api) validate(c *fiber.Ctx, in *validateIn) (*validateAnswer, error) {
 		t = requested
 	}
 	out := &validateAnswer{Type: string(t), Detected: string(detected), Valid: true, Problems: []problemBody{}}
-	for _, p := range a.publishedFor(c, in).CheckChange(string(t), in.Body.DataID, content) {
+	for _, p := range a.publishedFor(c, in).CheckChange(nil, string(t), in.Body.DataID, content) {
 		out.Valid = out.Valid && p.Severity != format.Error
 		out.Problems = append(out.Problems, problemBody{Line: p.Line, Column: p.Column, EndColumn: p.EndColumn, Severity: p.Severity, Code: p.Code, Text: p.Text})
 	}

@@ -44,7 +44,7 @@ func (v *view) syntaxErrors(e *ops.Config, text []byte) (list []views.Notice) {
 		return nil
 	}
 	w := views.TextsIn(v.Words)
-	for _, p := range textview.Problems(v.Request, e.Type, e.Key, text) {
+	for _, p := range textview.Problems(v.Request, nil, e.Type, e.Key, text) {
 		if p.Severity != format.Error || len(list) == maxMistakes {
 			continue
 		}

@@ -75,8 +75,8 @@ func (v *view) addReplacement(r *review.Review, e *ops.Config, find, with string
 // breaks returns the first error that the replacement causes in the content, "" for none. It also returns ""
 // if the published content already has errors.
 func (v *view) breaks(e *ops.Config, content []byte) string {
-	problems := textview.Problems(v.Request, e.Type, e.Key, content)
-	if !textview.HasErrors(problems) || textview.HasErrors(textview.Problems(v.Request, e.Type, e.Key, e.Content.Masked())) {
+	problems := textview.Problems(v.Request, nil, e.Type, e.Key, content)
+	if !textview.HasErrors(problems) || textview.HasErrors(textview.Problems(v.Request, nil, e.Type, e.Key, e.Content.Masked())) {
 		return ""
 	}
 	p := problems[slices.IndexFunc(problems, func(p format.Problem) bool { return p.Severity == format.Error })]

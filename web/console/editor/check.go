@@ -32,6 +32,11 @@ func (v *view) problemList(list []format.Problem) []edit.Problem {
 	return out
 }
 
+// problemsOf returns the syntax problems of the form's content.
+func (v *view) problemsOf(wk *form) []format.Problem {
+	return textview.Problems(v.Request, wk.parsed, wk.Type, wk.key, wk.content)
+}
+
 // check validates the content while the user types. It detects the type if the form has none or if the query
 // parameter "auto" is set.
 func (v *view) check() error {
@@ -41,7 +46,8 @@ func (v *view) check() error {
 		typ = string(format.Detect(v.Ctx.Query("dataId"), content))
 	}
 	k := v.checkedKey()
-	list := textview.Problems(v.Request, typ, k, content)
+	parsed := new(format.Contents)
+	list := textview.Problems(v.Request, parsed, typ, k, content)
 	isParsed := !textview.HasErrors(list)
 	if ops.IsPlaceholder(content) { // the whole content is secret
 		list, isParsed = nil, true
@@ -49,7 +55,7 @@ func (v *view) check() error {
 		list = append(list, textview.RuleProblems(v.Request, k, typ, textview.SchemaOf(v.Request, k), content)...)
 	}
 	wk := form{key: k, gray: v.Ctx.Query("gray"), base: v.Revision("base"), crlf: v.Ctx.Query("eol") == "crlf", content: content}
-	wk.Type = typ
+	wk.Type, wk.parsed = typ, parsed
 	if isParsed { // after a syntax error, the keys of the placeholders are uncertain
 		list = append(list, v.placeholderProblems(&wk)...)
 	}
@@ -79,7 +85,7 @@ func (v *view) formatted(wk form) (laid []byte, problem string) {
 	if err == nil {
 		return laid, ""
 	}
-	if textview.HasErrors(textview.Problems(v.Request, wk.Type, wk.key, wk.content)) {
+	if textview.HasErrors(v.problemsOf(&wk)) {
 		return nil, edit.TextsIn(v.Words).FormatFailed
 	}
 	return nil, edit.TextsIn(v.Words).FormatUnavailable
@@ -132,7 +138,7 @@ func (v *view) validate(wk *form) (m formErrors, ok bool) {
 	case m.content != "":
 	case ops.IsPlaceholder(wk.content): // the whole content is secret
 	default:
-		m.problems = textview.Problems(v.Request, wk.Type, wk.key, wk.content)
+		m.problems = v.problemsOf(wk)
 		if left := textview.ConflictMarks(wk.content); len(left) > 0 {
 			m.problem = w.UnresolvedConflicts
 		} else if textview.HasErrors(m.problems) {

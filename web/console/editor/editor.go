@@ -106,6 +106,8 @@ type form struct {
 	// is published with CRLF.
 	content []byte
 	crlf    bool
+	// parsed is shared by the steps that read a submitted form's content. It is nil in other forms.
+	parsed *format.Contents
 	// base is the revision that the user started from, 0 for a new configuration.
 	base uint64
 	// draft is the version of the saved draft, 0 if there is none.
@@ -130,6 +132,7 @@ func (w *form) publishedContent() []byte {
 // change returns the form for the operations on an editor's text.
 func (w *form) change() ops.Change {
 	ch := ops.Change{PublishRequest: config.PublishRequest{Key: w.key, Content: w.content, Attributes: w.Attributes, IfRevision: w.base}}
+	ch.Parsed = w.parsed
 	if w.gray != "" {
 		ch.Gray = &config.GrayTarget{Name: w.gray}
 	}
@@ -199,7 +202,7 @@ func (v *view) readForm() form {
 		gray: v.Value("gray"), crlf: v.Value("eol") == "crlf", base: v.Revision("base"), draft: v.Revision("draft"),
 		Attributes: configview.ReadAttributes(v.Request), request: v.Revision(fieldRequest), undo: v.Revision(fieldUndone),
 	}
-	v.Namespace = w.key.Namespace
+	v.Namespace, w.parsed = w.key.Namespace, new(format.Contents)
 	w.content, _ = ops.UnixLines([]byte(v.Ctx.FormValue("content")))
 	if w.Type == "" {
 		w.detect, w.Type = true, string(format.Detect(w.key.DataID, w.content))

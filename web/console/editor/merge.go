@@ -91,7 +91,7 @@ func (v *view) merge(wk *form, h *published) error {
 			told.Conflict, told.Result = true, w.MergeSecret
 		}
 	}
-	m := v.editor(*wk, formErrors{problems: textview.Problems(v.Request, wk.Type, wk.key, wk.content)})
+	m := v.editor(*wk, formErrors{problems: v.problemsOf(wk)})
 	m.Merge = told
 	if told.Questions != nil { // its notice would repeat that of the merge
 		m.Live = edit.Concurrent{}

@@ -28,7 +28,6 @@ import (
 	"github.com/nacre-server/nacre/web/console/page/confirm"
 	"github.com/nacre-server/nacre/web/console/page/review"
 	"github.com/nacre-server/nacre/web/console/page/rollout"
-	"github.com/nacre-server/nacre/web/console/page/textview"
 )
 
 func (v *view) showEditor(status int, wk form, wrong formErrors) error {
@@ -100,7 +99,7 @@ func (v *view) review() error {
 	case "layout":
 		laid, problem := v.formatted(wk)
 		if problem != "" {
-			return v.showEditor(fiber.StatusBadRequest, wk, formErrors{problem: problem, problems: textview.Problems(v.Request, wk.Type, wk.key, wk.content)})
+			return v.showEditor(fiber.StatusBadRequest, wk, formErrors{problem: problem, problems: v.problemsOf(&wk)})
 		}
 		wk.content = laid
 		return v.showEditor(fiber.StatusOK, wk, formErrors{})
@@ -344,6 +343,7 @@ func (v *view) request(wk *form, h *published, p *decision) (d ops.Change, err e
 	d.PublishRequest = config.PublishRequest{
 		Key: wk.key, Content: wk.publishedContent(), IfRevision: wk.base, Note: config.Note{Comment: p.Comment},
 	}
+	d.Parsed = wk.parsed
 	d.MergeCanaries = p.merge && !v.Ops.Requests.Requires(wk.key.Namespace)
 	d.IfAbsent = wk.base == 0 && !p.canary
 	if h != nil && h.entry != nil {

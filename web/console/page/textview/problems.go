@@ -26,8 +26,8 @@ func ProblemText(r *page.Request, p format.Problem) string {
 }
 
 // Problems validates the content of the configuration k, as format.CheckChange does. If it contains unresolved
-// conflicts of the editor's merge, only these are returned.
-func Problems(r *page.Request, typ string, k config.Key, content []byte) []format.Problem {
+// conflicts of the editor's merge, only these are returned. `parsed` may be nil.
+func Problems(r *page.Request, parsed *format.Contents, typ string, k config.Key, content []byte) []format.Problem {
 	if limit := r.Ops.Configs.MaxContent(); len(content) > limit { // it isn't parsed
 		text := i18n.Fill(edit.TextsIn(r.Words).ContentTooLarge, r.Words.Size(int64(len(content))), r.Words.Size(int64(limit)))
 		return []format.Problem{{Line: 1, Column: 1, EndColumn: 1, Severity: format.Error, Text: text}}
@@ -40,7 +40,7 @@ func Problems(r *page.Request, typ string, k config.Key, content []byte) []forma
 		}
 		return list
 	}
-	return r.Published(k).CheckChange(typ, k.DataID, content)
+	return r.Published(k).CheckChange(parsed, typ, k.DataID, content)
 }
 
 // HasErrors reports whether list contains errors and not just warnings.
