@@ -3,6 +3,7 @@ package ops
 import (
 	"bytes"
 
+	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -16,7 +17,11 @@ func (l Lens) Secrets(of Content) ([]byte, []config.Secret) {
 	if !l.covers(of) {
 		l = Lens{}
 	}
-	return of.v.secrets.Rules().HideExcept(of.version().Type, l.open(of), l.only)
+	text, parsed := l.open(of), new(format.Contents)
+	if !mask.Has(of.Using(parsed).MaskedToRead()) { // This result is cached, so a text without secrets is searched only once.
+		return text, nil
+	}
+	return of.v.secrets.Rules().Using(parsed).HideExcept(of.version().Type, text, l.only)
 }
 
 // MayCompare reports whether the caller may learn if the secrets of two contents are equal. Without the permission to

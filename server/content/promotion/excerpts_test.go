@@ -139,6 +139,22 @@ func TestExcerptsGiveTheAnswersOfWholeTexts(t *testing.T) {
 	}
 }
 
+func TestExcerptsKeepWhatMakesAValueSecret(t *testing.T) {
+	for _, c := range []struct{ name, before, after string }{
+		{name: "the value changes", before: "name: DB_PASSWORD\n  value: Aster-5678", after: "name: DB_PASSWORD\n  value: Tulip-1234"},
+		{name: "the name changes", before: "name: title\n  value: Tulip-1234", after: "name: DB_PASSWORD\n  value: Tulip-1234"},
+		{name: "a flag", before: "isSecret: true\n  value: Aster-5678", after: "isSecret: true\n  value: Tulip-1234"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			version := func(keys string) Version { return Version{Text: []byte("env:\n  " + keys + "\n  other: 1\nsize: 2\n")} }
+			_, excerpts := wholeAndExcerpts(&File{Type: format.YAML, Versions: []Version{version(c.before), version(c.after)}})
+			if got := string(excerpts[0].text()); !strings.HasSuffix(got, "value: "+mask.Placeholder+"\n") {
+				t.Errorf("got the excerpt %q, want one that ends with the hidden value", got)
+			}
+		})
+	}
+}
+
 func TestExcerptsSpareTheWholeText(t *testing.T) {
 	files := make([]*File, 2)
 	for i, stage := range []string{"test", "prod"} {

@@ -296,6 +296,9 @@ func Cells(f *File) (cells []Cell, ok bool) {
 	cells = make([]Cell, len(fields.All))
 	for i, field := range fields.All {
 		cells[i] = Cell{ID: digest(field.ID), Key: field.Key, Profile: field.Profile, Value: valueOf(field), Mark: canonical(field)}
+		if len(versions) == 1 {
+			continue
+		}
 		if inExcerpt, _ := newest.Match(field); inExcerpt != nil { // Any other key has never changed.
 			cells[i].Version = f.timelineOf(versions, field).last().index
 		}

@@ -63,7 +63,8 @@ func (v *view) addKeyButtons(m *history.Difference, before, after ops.Content) {
 // downloads the content with its secrets instead.
 func (v *view) addReveal(m *views.Content, e *ops.Config, secrets []config.Secret) {
 	if !v.Lens.ShowsAll() {
-		if m.Reveal = v.RevealForm(v.key, pathReveal+page.KeyQuery(v.key), e.Content.HasSecrets()); m.Reveal != nil {
+		mayHaveSecrets := len(secrets) > 0 || e.Content.IsSecret() // HasSecrets may have to parse the content again.
+		if m.Reveal = v.RevealForm(v.key, pathReveal+page.KeyQuery(v.key), mayHaveSecrets && e.Content.HasSecrets()); m.Reveal != nil {
 			for _, s := range secrets {
 				m.Secrets = append(m.Secrets, views.Secret{Name: s.Name, Title: i18n.Fill(components.SecretTextsIn(v.Words).RevealOne, s.Name), From: s.From, To: s.To, Shown: s.Shown})
 			}
