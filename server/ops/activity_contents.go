@@ -35,7 +35,9 @@ func (o Activity) Contents(ctx context.Context, c Caller, nid int64) (before, af
 // ContentsOfAll is like Contents for many history rows, in a few queries. `wanted` has their IDs. The result lacks a change if the
 // caller may not view it, if a side is no longer stored or larger than maxSize bytes, or if its clues rule out both sides. That last
 // test also looks at secrets, so use it only to skip a search of the masked contents.
-func (o Activity) ContentsOfAll(ctx context.Context, c Caller, wanted map[int64]search.Clues, maxSize int) (map[int64]ChangeContents, error) {
+func (o Activity) ContentsOfAll(
+	ctx context.Context, c Caller, wanted map[int64]search.Clues, maxSize int,
+) (map[int64]ChangeContents, error) {
 	found, err := o.d.Configs.Versions.SidesOfAll(ctx, slices.Sorted(maps.Keys(wanted)), maxSize)
 	if err != nil {
 		return nil, err

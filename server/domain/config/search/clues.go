@@ -2,6 +2,7 @@ package search
 
 import (
 	"bytes"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -58,7 +59,13 @@ func (x RecordMatcher) Clues(r *Record, labels string, isOnlySource bool) Clues 
 	return Clues{terms: terms}
 }
 
+// ipAddress matches a term that is taken for a value, because its short numbers alone would rule out nothing.
+var ipAddress = regexp.MustCompile(`^[0-9]+(\.[0-9]+){3}$`)
+
 func newClue(term, labels string) (c clue) {
+	if ipAddress.MatchString(term) {
+		return clue{{needle: newNeedle(term)}}
+	}
 	for text := range strings.FieldsFuncSeq(term, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
 		r := run{needle: newNeedle(text), isNumber: strings.Trim(text, "0123456789e") == ""}
 		mayBeCount := r.isNumber && len(text) <= maxCountDigits

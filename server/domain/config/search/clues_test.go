@@ -18,7 +18,7 @@ func cluesOf(t *testing.T, filter string, r *Record, isOnlySource bool) Clues {
 }
 
 func TestCluesRuleOutContents(t *testing.T) {
-	const content = "pool:\n  max-size: 20\nurl: jdbc:mysql://db/shop?a=1&b=2\npattern: \\d+\n"
+	const content = "pool:\n  max-size: 20\nurl: jdbc:mysql://10.0.0.2/shop?a=1&b=2\npattern: \\d+\n"
 	tests := []struct {
 		filter         string
 		hasOtherSource bool
@@ -30,6 +30,8 @@ func TestCluesRuleOutContents(t *testing.T) {
 		{filter: "pool.zebra"},
 		{filter: "key:pool value:zebra"},
 		{filter: "30000"},
+		{filter: "10.0.0.1"},
+		{filter: "10.0.0.2", want: true},
 		{filter: "-zebra"},
 		{filter: "-pool", want: true},
 		{filter: "POOL.maxSize", want: true},
@@ -55,7 +57,7 @@ func TestCluesAdmitEveryPartOfAChangedKeyOrValue(t *testing.T) {
 	}{
 		{name: "folded YAML", typ: format.YAML, after: "top:\n  note: >\n    first\n    second\n  quoted: 'it''s'\n  Größe: 大小"},
 		{name: "YAML escapes", typ: format.YAML, after: "a: \"ze\\\n  bra\"\nb: \"\\x41pple\\u0042\""},
-		{name: "YAML lists", typ: format.YAML, before: "l:\n- id: a", after: "l:\n- id: a\n- {id: b, n: 0x1F00, t: 22:00, f: 1.5e+10, z: ~, y: yes}"},
+		{name: "YAML lists", typ: format.YAML, before: "l:\n- a", after: "l:\n- a\n- {n: 0x1F00, t: 22:00, f: 1.5e+10, z: ~, y: yes}"},
 		{name: "YAML documents", typ: format.YAML, before: "a: 1", after: "a: 1\n---\nbase: &b {port: 8080}\nown: *b"},
 		{name: "properties with a backslash", typ: format.Properties, after: "ze\\bra=gi\\zmo\nmax\\ size=1"},
 		{name: "properties on two lines", typ: format.Properties, after: "zebra=gir\\\n   affe"},
