@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/content/diff"
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
@@ -24,7 +25,8 @@ var laterDocument = regexp.MustCompile(`^---\[\d+\]\.?`)
 // removedKeys returns the keys that have a non-empty value in `before` and are missing from `after`. It returns nil if
 // either content is secret or can't be parsed. A list is one key, because Spring replaces it as a whole.
 func removedKeys(before, after Content) (keys []string) {
-	if before.v == nil || before.IsSecret() || after.IsSecret() {
+	isSecret := before.IsSecret() || after.IsSecret()
+	if before.v == nil || isSecret || keepsAllKeys(before, after) {
 		return nil
 	}
 	old, err := before.plain().Settings()
@@ -51,6 +53,17 @@ func removedKeys(before, after Content) (keys []string) {
 		}
 	}
 	return keys
+}
+
+// keepsAllKeys reports whether a change certainly removes no key. It needn't hide secrets, because it names no key, and so it often
+// parses only the lines that differ.
+func keepsAllKeys(before, after Content) bool {
+	if after.v == nil || after.keyType() != before.keyType() || !after.keyType().HasTree() {
+		return false
+	}
+	parsed, t := after.v.parsed, after.keyType()
+	changes, err := diff.KeysOf(parsed.Of(t, before.clear()), parsed.Of(t, after.clear()))
+	return err == nil && len(changes.Removed) == 0
 }
 
 // withoutIndexes returns the key of the list that has a value, such as hosts for hosts[0].

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 
+	"github.com/nacre-server/nacre/server/content/excerpt"
 	"github.com/nacre-server/nacre/server/content/format"
 )
 
@@ -33,6 +34,7 @@ func KeysOf(a, b *format.Content) (KeyChanges, error) {
 	if isHidden(a.Text()) || isHidden(b.Text()) {
 		return KeyChanges{}, errors.New("the keys of a hidden content are unknown")
 	}
+	a, b = excerpt.Pair(a, b)
 	before, err := fieldsOf(a, b.Text())
 	if err != nil {
 		return KeyChanges{}, err

@@ -45,6 +45,15 @@ func Of(t format.Type, texts [][]byte, isNeeded func(name string) bool) [][]byte
 	return c.excerpts
 }
 
+// Pair returns the excerpts of two contents of one format, or the contents themselves if they have none.
+func Pair(a, b *format.Content) (_, _ *format.Content) {
+	texts := Of(a.Type(), [][]byte{a.Text(), b.Text()}, func(string) bool { return false })
+	if texts == nil {
+		return a, b
+	}
+	return format.NewContent(a.Type(), texts[0]), format.NewContent(b.Type(), texts[1])
+}
+
 // cutter writes the excerpts of several texts.
 type cutter struct {
 	syntax

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/content/excerpt"
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/mask"
 )
@@ -14,6 +15,12 @@ type Pick struct {
 	*Difference
 	// Value replaces the proposed value, unless it is nil.
 	Value *string
+}
+
+// needsWholeSource reports whether a pick does more than replace a value, so that the keys around it in the source can matter.
+func (p Pick) needsWholeSource() bool {
+	replacesValue := p.Source.Exists && p.Target.Exists && p.List == nil
+	return !replacesValue || p.movedID != "" || p.spellings != nil
 }
 
 // Update returns the target's text with the picked differences applied. The text of all other keys stays exactly the same, including the
@@ -28,6 +35,10 @@ func Update(source []byte, target *format.Content, picks []Pick) ([]byte, error)
 			return nil, fault.New(fault.Invalid, "the result would not be valid %s: %s", t, fault.TextOf(err))
 		}
 		return text, nil
+	}
+	if !slices.ContainsFunc(picks, Pick.needsWholeSource) {
+		part, _ := excerpt.Pair(format.NewContent(target.Type(), source), target)
+		source = part.Text()
 	}
 	e, err := newEditor(source, target)
 	if err != nil {
