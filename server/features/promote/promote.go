@@ -187,7 +187,8 @@ func (f *PromotedFile) pick(all []Choice) {
 	for i := range f.Keys {
 		k := &f.Keys[i]
 		choice, _ := f.choiceOf(k, choices)
-		k.Selected = k.Decision == Take || k.Decision == "" && k.Answer == promotion.Carry
+		isWanted := k.Decision == Take || k.Decision == "" && k.Answer == promotion.Carry
+		k.Selected = isWanted && !k.isSettledAs(choice.Value)
 		f.Waits = f.Waits || k.Waits()
 		if k.Selected {
 			f.picks = append(f.picks, pickOf(k, choice.Value))
@@ -204,6 +205,14 @@ func (f *PromotedFile) pick(all []Choice) {
 		f.Problem = "an internal error has stopped its comparison; edit it in the target, and report the error in the server's log"
 	}
 	f.Carries = f.picks != nil && !f.Waits && f.Problem == ""
+}
+
+// isSettledAs reports whether the key isn't pending and already has a typed value in the target, as after an earlier run of the same
+// command. A pending key is published even with its old value, because that records the decision.
+func (k *KeyDifference) isSettledAs(typed *string) bool {
+	isKnown := k.Target.Exists && !k.Target.Hidden
+	hasValue := typed != nil && isKnown && *typed == k.Target.Text
+	return hasValue && !k.IsOpen()
 }
 
 // pickOf returns the instruction to promote a key, with the value that the user typed, if any. A typed value that equals the proposed value

@@ -89,3 +89,22 @@ func TestWarningAboutOwnRequestConfirmsNoGuess(t *testing.T) {
 		t.Errorf("got the warnings %q for a right guess, want one about a stale request, as for a wrong guess", got)
 	}
 }
+
+func TestRepeatedValueForOneFileWritesNothing(t *testing.T) {
+	t.Parallel()
+	p := newPipeline(t, "prod")
+	p.publish("test", "b.yaml", "host: r.test.internal\nworkers: 4\n")
+	withHost := func(host string) Release {
+		return toProd(NamedChoice{File: "b.yaml"}, NamedChoice{File: "b.yaml", Key: "host", Value: &host})
+	}
+	p.promote(withHost("r.prod.internal"))
+	first := p.lastChange(keyIn("prod", "b.yaml"))
+	again := p.promote(withHost("r.prod.internal"))
+	if last := p.lastChange(keyIn("prod", "b.yaml")); again.State != "" || last != first {
+		t.Errorf("after the repeat, the state is %q and the last change %d, want no state and still %d", again.State, last, first)
+	}
+	p.promote(withHost("r2.prod.internal"))
+	if got, want := p.text(keyIn("prod", "b.yaml")), "host: r2.prod.internal\nworkers: 4\n"; got != want {
+		t.Errorf("content after another value = %q, want %q", got, want)
+	}
+}
