@@ -82,7 +82,7 @@ func (o Configs) admit(ctx context.Context, by authority, want ...Change) (admit
 		ch := &changes[i]
 		ch.Change = want[i]
 		ch.single = len(want) == 1 && by.mode != modeStore
-		if !by.caller.usesNacosAPI() { // those publishes get no warnings, so few of them are parsed at all
+		if !by.caller.usesNacosAPI() { // Publishes through Nacos' APIs get no warnings, so they are rarely parsed.
 			carrier.Attach(&ch.Change, nil)
 		}
 		if err := o.complete(ctx, &by, ch); err != nil {

@@ -55,8 +55,8 @@ func removedKeys(before, after Content) (keys []string) {
 	return keys
 }
 
-// keepsAllKeys reports whether a change certainly removes no key. It needn't hide secrets, because it names no key, and so it often
-// parses only the lines that differ.
+// keepsAllKeys reports whether a change certainly removes no key. It returns no key, so it can skip the hiding of secrets, which would
+// parse both texts whole.
 func keepsAllKeys(before, after Content) bool {
 	if after.v == nil || after.keyType() != before.keyType() || !after.keyType().HasTree() {
 		return false

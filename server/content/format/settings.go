@@ -33,8 +33,8 @@ func (c *Content) AllFields(versions ...[]byte) (*Fields, error) {
 	})
 }
 
-// isOneDocumentForAll reports whether the content is a single object that certainly isn't restricted to a profile. Its Fields are all
-// its fields.
+// isOneDocumentForAll reports whether the content is a single object that certainly isn't restricted to a profile. For such a
+// content, Fields and AllFields have the same result.
 func (o *Outline) isOneDocumentForAll() bool {
 	if len(o.documents) > 1 || o.documents[0].kind != Object {
 		return false
