@@ -13,9 +13,12 @@ import java.util.concurrent.TimeUnit;
 public final class ServiceFuzzyCheck {
     public static void run() throws Exception {
         try (Server server = new Server()) {
+            // After a crash, the server lists the instances that it saved last, and probes them. It drops one after 10 s if its
+            // port refuses connections, but only after 65 s if the address can't be reached or a proxy accepts the connection.
+            int port = Server.freePort();
             NamingService a = GrpcNaming.connect(server.address());
             NamingService b = GrpcNaming.connect(server.address());
-            a.registerInstance("fuzzy.one", Check.GROUP, GrpcNaming.instance("10.0.0.1", 80));
+            a.registerInstance("fuzzy.one", Check.GROUP, GrpcNaming.instance("127.0.0.1", port));
             Set<String> services = Collections.newSetFromMap(new ConcurrentHashMap<>());
             AbstractFuzzyWatchEventWatcher watcher = new AbstractFuzzyWatchEventWatcher() {
                 @Override
@@ -29,15 +32,15 @@ public final class ServiceFuzzyCheck {
             };
             Checks.same(b.fuzzyWatchWithServiceKeys("fuzzy.*", Check.GROUP, watcher).get(Checks.LIMIT, TimeUnit.MILLISECONDS).getCount(), 1);
             until(services, "[fuzzy.one]");
-            a.registerInstance("fuzzy.two", Check.GROUP, GrpcNaming.instance("10.0.0.1", 80));
+            a.registerInstance("fuzzy.two", Check.GROUP, GrpcNaming.instance("127.0.0.1", port));
             until(services, "[fuzzy.one, fuzzy.two]");
-            a.deregisterInstance("fuzzy.one", Check.GROUP, GrpcNaming.instance("10.0.0.1", 80));
+            a.deregisterInstance("fuzzy.one", Check.GROUP, GrpcNaming.instance("127.0.0.1", port));
             until(services, "[fuzzy.two]");
             server.end(true);
             a.shutDown();
             server.start();
             NamingService c = GrpcNaming.connect(server.address());
-            c.registerInstance("fuzzy.three", Check.GROUP, GrpcNaming.instance("10.0.0.1", 80));
+            c.registerInstance("fuzzy.three", Check.GROUP, GrpcNaming.instance("127.0.0.1", port));
             until(services, "[fuzzy.three]");
             b.cancelFuzzyWatch("fuzzy.*", Check.GROUP, watcher);
             b.shutDown();
