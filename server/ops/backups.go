@@ -235,5 +235,6 @@ func renumberRequest(r *review.Request, contents []byte, now backup.Revisions) (
 		it.CanaryBase = now(k, "", it.CanaryBase)
 		it.GrayBase = now(k, it.Gray, it.GrayBase)
 	}
+	forgetEarlier(items) // they name revisions of the other server
 	return encodeItems(items)
 }

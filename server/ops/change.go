@@ -19,6 +19,8 @@ type Change struct {
 	// From is a stored content to publish instead of Content. Its secrets go to another configuration only if the
 	// caller may read them; otherwise they count as placeholders.
 	From Content
+	// Edits, if set, is the change of a request from which Content was made. RequestedSecret then stands for its secrets.
+	Edits *RequestText
 	// Load, if set, reads Content when it is needed, so that a large import isn't in memory at once.
 	Load func() ([]byte, error)
 	// IfAbsent refuses the change if the configuration exists.

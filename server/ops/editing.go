@@ -76,7 +76,8 @@ func (o Configs) RefusedPlaceholders(ctx context.Context, c Caller, ch Change) (
 		return nil, nil
 	}
 	base, isKnown, err := o.startedFrom(ctx, c, &ch)
-	if !isKnown || base.IsSecret() && IsPlaceholder(ch.Content) {
+	isWhole := base.IsSecret() && IsPlaceholder(ch.Content) || ch.Edits != nil && IsRequestedWhole(ch.Content)
+	if !isKnown || isWhole {
 		return nil, err
 	}
 	_, refusals, err := o.d.Configs.Secrets.Rules().ResolvePartly(o.editOf(ctx, c, &ch, base))

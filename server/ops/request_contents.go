@@ -49,6 +49,8 @@ type storedItem struct {
 	// InCreated means that the namespace had been created. If it no longer is, the request must not bring it back. That covers a request
 	// that is opened during the deletion, and a deletion by a Nacos server on the same database.
 	InCreated bool `json:"inCreated,omitzero"`
+	// Earlier has the texts that updates have replaced, oldest first.
+	Earlier []earlierText `json:"earlier,omitempty"`
 
 	content []byte
 }
@@ -56,6 +58,9 @@ type storedItem struct {
 // typedSecrets returns a digest of what the caller typed, if that has secrets although the caller may not read the
 // current ones. These may be guesses. Otherwise it returns "".
 func (o Configs) typedSecrets(c Caller, ch *candidate) string {
+	if digest := ch.keptGuess(c); digest != "" {
+		return digest
+	}
 	if ch.Remove || c.reads(ch.Key) {
 		return ""
 	}

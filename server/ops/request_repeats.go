@@ -115,6 +115,7 @@ func (o Requests) comparableContents(ctx context.Context, r *review.Request) ([]
 	for i := range items {
 		items[i].InCreated = items[i].InCreated || o.d.Namespaces.Created(r.Namespace)
 	}
+	forgetEarlier(items)
 	return encodeItems(items)
 }
 

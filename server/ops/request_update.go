@@ -106,7 +106,7 @@ func (o Requests) rebase(ctx context.Context, r *review.Request, i int, it *stor
 	return ch, ok, nil
 }
 
-// Resolve replaces the change of one configuration in a request, after its author has resolved a conflict. That clears
+// Resolve replaces the change of one configuration in a request, after its author has edited it. That clears
 // the approval. The request keeps its clients and schedule.
 func (o Requests) Resolve(ctx context.Context, c Caller, id uint64, ch Change) error {
 	if err := o.d.Strong(ctx); err != nil {
@@ -116,7 +116,7 @@ func (o Requests) Resolve(ctx context.Context, c Caller, id uint64, ch Change) e
 	if err != nil {
 		return err
 	}
-	return o.update(ctx, c, r, &ch)
+	return o.edit(ctx, c, r, ch)
 }
 
 // update merges all outdated changes of a request with the current versions or, if `resolved` is set, replaces one. Only
@@ -128,20 +128,34 @@ func (o Requests) update(ctx context.Context, c Caller, r *review.Request, resol
 	if of := c.lacking(auth.Write, r); of != nil {
 		return c.allow(auth.Write, *of)
 	}
-	stored, err := o.load(ctx, r)
+	items, stored, err := o.revised(ctx, c, r, resolved)
 	if err != nil {
 		return err
 	}
-	updates, err := o.updatesOf(ctx, r, stored, resolved)
+	limitEarlier(stored, r.Updates)
+	contents, err := encodeItems(stored)
 	if err != nil {
 		return err
+	}
+	return o.d.Requests.Update(ctx, c.reviewActor(), r, items, contents)
+}
+
+// revised returns the changes of a request as they are after `update`.
+func (o Requests) revised(ctx context.Context, c Caller, r *review.Request, resolved *Change) ([]review.Item, []storedItem, error) {
+	stored, err := o.load(ctx, r)
+	if err != nil {
+		return nil, nil, err
+	}
+	updates, err := o.updatesOf(ctx, r, stored, resolved)
+	if err != nil {
+		return nil, nil, err
 	}
 	by := authority{caller: c, mode: modeStore, assumes: only(ruleApproval, ruleRequiredRollout)}
 	all := requested(r, stored)
 	order := slices.Sorted(maps.Keys(updates))
 	for _, i := range order {
 		if err := Configs(o).complete(ctx, &by, updates[i]); err != nil {
-			return err
+			return nil, nil, err
 		}
 		all[i] = updates[i].Change
 	}
@@ -154,12 +168,12 @@ func (o Requests) update(ctx context.Context, c Caller, r *review.Request, resol
 	items := slices.Clone(r.Items)
 	for _, i := range order {
 		if err := Configs(o).vet(ctx, &by, updates[i], together); err != nil {
-			return c.refused(auth.OfConfig(updates[i].Key), err)
+			return nil, nil, c.refused(auth.OfConfig(updates[i].Key), err)
 		}
 		var next storedItem
 		items[i], err = o.describe(c, updates[i], &next)
 		if err != nil {
-			return err
+			return nil, nil, err
 		}
 		next.Rollout = stored[i].Rollout
 		next.CanaryBase = stored[i].CanaryBase
@@ -167,13 +181,10 @@ func (o Requests) update(ctx context.Context, c Caller, r *review.Request, resol
 		next.Origin = stored[i].Origin
 		next.InCreated = stored[i].InCreated
 		next.GoesBack = stored[i].GoesBack && resolved == nil
+		next.Earlier = stored[i].replaced(r, i)
 		stored[i] = next
 	}
-	contents, err := encodeItems(stored)
-	if err != nil {
-		return err
-	}
-	return o.d.Requests.Update(ctx, c.reviewActor(), r, items, contents)
+	return items, stored, nil
 }
 
 // updatesOf returns the changes that `update` replaces, by their index.

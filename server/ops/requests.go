@@ -28,10 +28,7 @@ type NewRequest struct {
 // Open opens a request. Its changes pass the same checks as if they were made now, except for the approval. If a request
 // with the same changes and time is open, or has started their rollout, Open returns that one.
 func (o Requests) Open(ctx context.Context, c Caller, n NewRequest) (Opened, error) {
-	if count := utf8.RuneCountInString(n.Title); count > config.MaxComment {
-		return Opened{}, fault.New(fault.Invalid, "the comment has %d characters, at most %d are allowed", count, config.MaxComment)
-	}
-	if err := cmp.Or(o.checkChanges(&n), c.checkTokenLasts(n.PublishMs)); err != nil {
+	if err := cmp.Or(checkTitle(n.Title), o.checkChanges(&n), c.checkTokenLasts(n.PublishMs)); err != nil {
 		return Opened{}, err
 	}
 	switch running, err := o.findRollingOut(ctx, c, &n); {
@@ -57,6 +54,13 @@ func (o Requests) Open(ctx context.Context, c Caller, n NewRequest) (Opened, err
 		return o.existing(ctx, c, r, &n), nil
 	}
 	return Opened{Request: c.shownRequest(r)}, nil
+}
+
+func checkTitle(title string) error {
+	if count := utf8.RuneCountInString(title); count > config.MaxComment {
+		return fault.New(fault.Invalid, "the comment has %d characters, at most %d are allowed", count, config.MaxComment)
+	}
+	return nil
 }
 
 // compose checks the changes of a new request. It returns the request without a number, and its changes as they are stored.

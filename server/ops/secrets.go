@@ -46,6 +46,9 @@ func (o Configs) fillSecrets(ctx context.Context, c Caller, ch *Change) (known [
 // resolve replaces the placeholders in a change with the values of the version that it replaces; a new canary gets
 // those of the configuration. If the change has no condition, it gets one, so that it fails if the values change first.
 func (o Configs) resolve(ctx context.Context, c Caller, ch *Change) (err error) {
+	if ch.Edits != nil && IsRequestedWhole(ch.Content) {
+		return o.resolveRequestedWhole(c, ch)
+	}
 	k := ch.Key
 	now := o.current(k, ch.gray())
 	base := cmp.Or(now, o.current(k, ""))
@@ -79,7 +82,8 @@ func (o Configs) editOf(ctx context.Context, c Caller, ch *Change, base Content)
 	}
 	return mask.Edit{
 		Version: mask.VersionOf(k, "", 0, typ, ch.Content), Now: base.Using(ch.Parsed).version(), Reads: c.reads(k),
-		Past: func(n mask.Ref) (mask.Version, error) { return o.referenced(ctx, k, ch.gray(), n) },
+		Pending: ch.Edits.secrets(),
+		Past:    func(n mask.Ref) (mask.Version, error) { return o.referenced(ctx, k, ch.gray(), n) },
 	}
 }
 

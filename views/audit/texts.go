@@ -73,6 +73,7 @@ type ActionNames struct {
 	ProductionOn, ProductionOff, NamespaceAccess, NamespaceStage, ConfigKeep                                    string
 	EmergencyPublish, EmergencyRemove, EmergencyPromote, ApprovalOn, ApprovalOff                                string
 	RequestOpen, RequestComment, RequestApprove, RequestReject, RequestWithdraw, RequestSchedule, RequestUpdate string
+	RequestDismiss                                                                                              string
 	RequestCancel, RequestPublished, RequestStale, RequestBlocked, RequestFailed, MasterKeyRotate               string
 	BridgeSave, BridgeForget                                                                                    string
 	ServerLog, ServerTransferLeader, ServerRemove, ServerClients, ServerBackup, ServerRestore, ServerSupport    string
@@ -107,7 +108,8 @@ func (d *ActionNames) byAction() map[string]string {
 		"emergency.publish": d.EmergencyPublish, "emergency.remove": d.EmergencyRemove, "emergency.promote": d.EmergencyPromote,
 		"namespace.approvalOn": d.ApprovalOn, "namespace.approvalOff": d.ApprovalOff,
 		"request.open": d.RequestOpen, "request.comment": d.RequestComment, "request.approve": d.RequestApprove, "request.reject": d.RequestReject,
-		"request.update": d.RequestUpdate, "request.withdraw": d.RequestWithdraw, "request.schedule": d.RequestSchedule, "request.cancel": d.RequestCancel,
+		"request.dismiss": d.RequestDismiss,
+		"request.update":  d.RequestUpdate, "request.withdraw": d.RequestWithdraw, "request.schedule": d.RequestSchedule, "request.cancel": d.RequestCancel,
 		"request.published": d.RequestPublished, "request.stale": d.RequestStale, "request.blocked": d.RequestBlocked, "request.failed": d.RequestFailed,
 		"secrets.rotate": d.MasterKeyRotate,
 		"audit.start":    d.AuditStart, "audit.stop": d.AuditStop, "audit.cut": d.AuditTruncated, "audit.gap": d.AuditGap,
@@ -217,7 +219,8 @@ var english = Texts{
 		ProductionOn: "Marked a namespace as production", ProductionOff: "Marked a namespace as non-production",
 		ApprovalOn: "Required approval in a namespace", ApprovalOff: "Stopped requiring approval in a namespace",
 		RequestOpen: "Opened a request", RequestComment: "Commented on a request", RequestApprove: "Approved a request", RequestReject: "Rejected a request",
-		RequestUpdate: "Updated a request", RequestWithdraw: "Withdrew a request", RequestSchedule: "Scheduled a request", RequestCancel: "Canceled a schedule",
+		RequestDismiss: "Dismissed a schedule",
+		RequestUpdate:  "Updated a request", RequestWithdraw: "Withdrew a request", RequestSchedule: "Scheduled a request", RequestCancel: "Canceled a schedule",
 		RequestPublished: "Published a request", RequestStale: "Closed a stale request", RequestBlocked: "Reported a blocked schedule", RequestFailed: "Failed to publish a request",
 		MasterKeyRotate: "Rotated the master key",
 		BridgeSave:      "Followed a Nacos server", BridgeForget: "Ended a move from Nacos",
@@ -280,7 +283,8 @@ var chinese = Texts{
 		ProductionOn: "将命名空间标记为生产环境", ProductionOff: "将命名空间标记为非生产环境",
 		ApprovalOn: "开启命名空间审批", ApprovalOff: "关闭命名空间审批",
 		RequestOpen: "提交审批单", RequestComment: "评论审批单", RequestApprove: "批准审批单", RequestReject: "驳回审批单",
-		RequestUpdate: "更新审批单", RequestWithdraw: "撤回审批单", RequestSchedule: "设置定时发布", RequestCancel: "取消定时发布",
+		RequestDismiss: "忽略未发布的定时变更",
+		RequestUpdate:  "更新审批单", RequestWithdraw: "撤回审批单", RequestSchedule: "设置定时发布", RequestCancel: "取消定时发布",
 		RequestPublished: "发布审批单", RequestStale: "关闭过期的审批单", RequestBlocked: "定时发布受阻", RequestFailed: "审批单发布失败",
 		MasterKeyRotate: "更换主密钥",
 		BridgeSave:      "跟随 Nacos 服务器", BridgeForget: "结束 Nacos 迁移",

@@ -35,6 +35,8 @@ var laterFields = additions{
 	"nacre.auth.ChangeAccess.with_namespace": {feature: "deletions of a namespace's permissions without an administrator"},
 	"nacre.config.Note.applied":              {isRecord: true},
 	"nacre.review.Adopt":                     {feature: "restores of requests"},
+	"nacre.review.Open.follows":              {isRecord: true},
+	"nacre.review.Act.dismisses":             {feature: "dismissals of schedules"},
 	"nacre.auth.Admit.record":                {isRecord: true},
 	"nacre.apitoken.Create.created_by":       {isRecord: true},
 }

@@ -230,6 +230,11 @@ func overlap(spans []span, from, to int) int {
 // HideUnchanged hides the secrets in `edited` that have the same place and value in `stored`, as Show does. New and
 // changed secrets stay visible.
 func (r *Rules) HideUnchanged(edited, stored Version) []byte {
+	return r.hideUnchanged(edited, stored, func(s *secret) string { return string(s.raw) })
+}
+
+// hideUnchanged is like HideUnchanged, and prints the new and changed secrets with `other`.
+func (r *Rules) hideUnchanged(edited, stored Version, other func(*secret) string) []byte {
 	r = r.sharing(cmp.Or(edited.Parsed, stored.Parsed))
 	now, was := r.read(edited), r.read(stored)
 	r.align(now, was)
@@ -245,7 +250,7 @@ func (r *Rules) HideUnchanged(edited, stored Version) []byte {
 			}
 			return s.placeholder(was.label(old))
 		}
-		return string(s.raw)
+		return other(s)
 	})
 }
 

@@ -20,6 +20,9 @@ const maxRefusals = 200
 // ResolvePartly is like Resolve for a text that is still being edited. Placeholders that can't be replaced stay in the text,
 // and are returned as refusals. After a refusal that concerns the whole text, such as another format, all placeholders stay.
 func (r *Rules) ResolvePartly(e Edit) ([]byte, []Refusal, error) {
+	if e.usesPending() {
+		return r.resolveWithPending(e)
+	}
 	x := r.newResolver(e)
 	x.isPartial = true
 	text, err := x.resolve()

@@ -152,6 +152,8 @@ type Edit struct {
 	Version
 	// Now is the current version, which has the values.
 	Now Version
+	// Pending is the unpublished version that has the values for Changed. If it is zero, that mark is refused.
+	Pending Version
 	// Past returns the version that a Ref names, or a fault that completes the sentence "The placeholder …".
 	Past func(Ref) (Version, error)
 	// Reads means that the author may read the secrets, so that the result may depend on them.
@@ -191,6 +193,9 @@ type resolver struct {
 // CodeHidden if a placeholder is damaged, if it is uncertain which value it stands for, or if the value would move to
 // another key or list item without its block, change, be visible, or make the text invalid.
 func (r *Rules) Resolve(e Edit) ([]byte, error) {
+	if e.usesPending() {
+		return r.resolveAllWithPending(e)
+	}
 	return r.newResolver(e).resolve()
 }
 

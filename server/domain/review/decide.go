@@ -96,6 +96,10 @@ func (s *State) decide(cmd journal.Command, revision uint64) (Outcome, []journal
 		out, changes := s.open(m)
 		return out, changes, nil
 	case *reviewpb.Act:
+		if m.Dismisses {
+			out, changes := s.dismiss(m)
+			return out, changes, nil
+		}
 		before := s.Get(m.Id)
 		after, f := before.after(m)
 		if f != nil {
@@ -181,7 +185,7 @@ func (s *State) open(m *reviewpb.Open) (Outcome, []journal.Change) {
 	}
 	r := &Request{
 		ID: s.NextID(), Namespace: m.Namespace, Title: m.Title, Author: m.Actor.GetUser(), AuthorIP: m.Actor.GetIp(), CreatedMs: m.AtMs, Status: Open,
-		PublishMs: m.PublishMs, Direct: m.Direct, Emergency: m.Emergency, AuthorAs: authorityOf(m.Actor),
+		PublishMs: m.PublishMs, Direct: m.Direct, Emergency: m.Emergency, AuthorAs: authorityOf(m.Actor), Follows: m.Follows,
 	}
 	if m.PublishMs > 0 {
 		r.SchedulerAs = r.AuthorAs

@@ -53,6 +53,10 @@ type Request struct {
 	Namespace string `json:"namespace"`
 	// FormerID is the number that a restored request had in its backup, if another request had taken it.
 	FormerID uint64 `json:"formerId,omitzero"`
+	// Follows is the number of the closed request whose changes this one takes up, 0 for none.
+	Follows uint64 `json:"follows,omitzero"`
+	// DismissedBy is the user who has acknowledged that the schedule didn't go out.
+	DismissedBy string `json:"dismissedBy,omitzero"`
 	// Title is the reason for the changes.
 	Title     string `json:"title,omitzero"`
 	Author    string `json:"author"`

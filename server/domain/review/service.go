@@ -96,7 +96,7 @@ func New(c clock.Clock, o Options) (*Service, *State) {
 // Use sets the journal that receives the commands and the source of contents. Call it once, before serving.
 func (s *Service) Use(j journal.Journal, c Contents) { s.journal, s.contents = j, c }
 
-// Open stores a new request, using the Namespace, Title, Items, PublishMs, Direct and Emergency fields of r.
+// Open stores a new request, using the Namespace, Title, Items, PublishMs, Direct, Emergency and Follows fields of r.
 // `contents` holds the new contents in the caller's format.
 //
 // If r.ID is set, Open fails with CodeNumberTaken unless the request gets that number.
@@ -110,7 +110,7 @@ func (s *Service) Open(ctx context.Context, by Actor, r *Request, contents []byt
 	}
 	m := &reviewpb.Open{
 		Namespace: r.Namespace, Title: r.Title, Content: stored, ContentKey: key, PublishMs: r.PublishMs, Direct: r.Direct, Emergency: r.Emergency,
-		Actor: by.pb(), AtMs: clock.Millis(s.clock), Numbered: true, IfId: r.ID,
+		Actor: by.pb(), AtMs: clock.Millis(s.clock), Numbered: true, IfId: r.ID, Follows: r.Follows,
 	}
 	m.Items = itemsPB(r.Items)
 	out, err := s.submit(ctx, KindOpen, m)

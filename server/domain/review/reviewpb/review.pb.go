@@ -240,6 +240,7 @@ type Open struct {
 	Emergency     bool                   `protobuf:"varint,8,opt,name=emergency,proto3" json:"emergency,omitempty"`                    // `direct` in a namespace that requires approval
 	Actor         *Actor                 `protobuf:"bytes,9,opt,name=actor,proto3" json:"actor,omitempty"`
 	AtMs          int64                  `protobuf:"varint,10,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
+	Follows       uint64                 `protobuf:"varint,20,opt,name=follows,proto3" json:"follows,omitempty"`       // the closed request whose changes this one takes up, 0 for none
 	IfId          uint64                 `protobuf:"varint,11,opt,name=if_id,json=ifId,proto3" json:"if_id,omitempty"` // if not 0, the number that the request must get
 	Numbered      bool                   `protobuf:"varint,15,opt,name=numbered,proto3" json:"numbered,omitempty"`     // the action gets a step
 	unknownFields protoimpl.UnknownFields
@@ -346,6 +347,13 @@ func (x *Open) GetAtMs() int64 {
 	return 0
 }
 
+func (x *Open) GetFollows() uint64 {
+	if x != nil {
+		return x.Follows
+	}
+	return 0
+}
+
 func (x *Open) GetIfId() uint64 {
 	if x != nil {
 		return x.IfId
@@ -379,6 +387,7 @@ type Act struct {
 	Updates       uint32                 `protobuf:"varint,14,opt,name=updates,proto3" json:"updates,omitempty"`                         // approve: how often the request had been updated when the reviewer saw it
 	Numbered      bool                   `protobuf:"varint,15,opt,name=numbered,proto3" json:"numbered,omitempty"`                       // the action gets a step
 	Unschedule    bool                   `protobuf:"varint,16,opt,name=unschedule,proto3" json:"unschedule,omitempty"`                   // approve: the scheduled time has passed, and is dropped
+	Dismisses     bool                   `protobuf:"varint,20,opt,name=dismisses,proto3" json:"dismisses,omitempty"`                     // set for the action dismiss, which nodes of the previous release don't know
 	Blocked       bool                   `protobuf:"varint,17,opt,name=blocked,proto3" json:"blocked,omitempty"`                         // has no effect; logged commands set it for the action blocked
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -522,6 +531,13 @@ func (x *Act) GetNumbered() bool {
 func (x *Act) GetUnschedule() bool {
 	if x != nil {
 		return x.Unschedule
+	}
+	return false
+}
+
+func (x *Act) GetDismisses() bool {
+	if x != nil {
+		return x.Dismisses
 	}
 	return false
 }
@@ -975,7 +991,7 @@ const file_server_domain_review_reviewpb_review_proto_rawDesc = "" +
 	"\x04base\x18\x04 \x01(\x04R\x04base\x12\x10\n" +
 	"\x03md5\x18\x05 \x01(\tR\x03md5\x12\x12\n" +
 	"\x04size\x18\x06 \x01(\x03R\x04size\x12\x12\n" +
-	"\x04gray\x18\a \x01(\tR\x04gray\"\xe5\x02\n" +
+	"\x04gray\x18\a \x01(\tR\x04gray\"\xff\x02\n" +
 	"\x04Open\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x12(\n" +
@@ -989,9 +1005,10 @@ const file_server_domain_review_reviewpb_review_proto_rawDesc = "" +
 	"\temergency\x18\b \x01(\bR\temergency\x12)\n" +
 	"\x05actor\x18\t \x01(\v2\x13.nacre.review.ActorR\x05actor\x12\x13\n" +
 	"\x05at_ms\x18\n" +
-	" \x01(\x03R\x04atMs\x12\x13\n" +
+	" \x01(\x03R\x04atMs\x12\x18\n" +
+	"\afollows\x18\x14 \x01(\x04R\afollows\x12\x13\n" +
 	"\x05if_id\x18\v \x01(\x04R\x04ifId\x12\x1a\n" +
-	"\bnumbered\x18\x0f \x01(\bR\bnumbered\"\xb5\x03\n" +
+	"\bnumbered\x18\x0f \x01(\bR\bnumbered\"\xd3\x03\n" +
 	"\x03Act\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x16\n" +
 	"\x06action\x18\x02 \x01(\tR\x06action\x12\x12\n" +
@@ -1013,7 +1030,8 @@ const file_server_domain_review_reviewpb_review_proto_rawDesc = "" +
 	"\bnumbered\x18\x0f \x01(\bR\bnumbered\x12\x1e\n" +
 	"\n" +
 	"unschedule\x18\x10 \x01(\bR\n" +
-	"unschedule\x12\x18\n" +
+	"unschedule\x12\x1c\n" +
+	"\tdismisses\x18\x14 \x01(\bR\tdismisses\x12\x18\n" +
 	"\ablocked\x18\x11 \x01(\bR\ablocked\"\xf3\x01\n" +
 	"\x06Update\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
