@@ -213,7 +213,7 @@ func (e *editSession) finish(text string) (again bool, err error) {
 			p.attributes.Type = new(format.ByExtension(e.key.DataID)) // the syntax is checked here, before the server could choose the type
 			p.create = true
 		} else {
-			p.ifRevision = e.before.Revision
+			p.ifRevision, p.isEdit = e.before.Revision, true
 		}
 		if err := e.check(p); err != nil {
 			return e.editAgain(err)

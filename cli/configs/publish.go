@@ -39,7 +39,9 @@ type publication struct {
 	// Preconditions of the publish. A zero value means no precondition.
 	ifRevision uint64
 	ifMD5      string
-	create     bool
+	// isEdit means that ifRevision is only the version that the editor opened.
+	isEdit bool
+	create bool
 	// keepFaults makes the syntax errors that the published content already has warnings.
 	keepFaults bool
 	// same is the server's answer that nothing would change. unsure means that it can't say whether the content does.
@@ -261,7 +263,7 @@ func (p *publication) change() apitypes.ChangeBody {
 
 // ask opens a request for the publish, or finds an open one with the same change.
 func (p *publication) ask(env *command.Env, server *client.Client, done *changeResult) (*changeResult, error) {
-	opened, err := p.openRequest(env, server, p.key.Namespace, p.change())
+	opened, err := p.openRequest(env, server, p.key.Namespace, p.isEdit, p.change())
 	if err != nil {
 		return nil, err
 	}
@@ -271,11 +273,15 @@ func (p *publication) ask(env *command.Env, server *client.Client, done *changeR
 	return done, nil
 }
 
-// openRequest returns a new request for the changes, or an open one that has the same.
+// openRequest returns a new request for the changes, or an open one that has the same. `merge` says that the user typed none of their
+// conditions.
 func (f *changeFlags) openRequest(
-	env *command.Env, server *client.Client, namespace string, changes ...apitypes.ChangeBody,
+	env *command.Env, server *client.Client, namespace string, merge bool, changes ...apitypes.ChangeBody,
 ) (opened apitypes.ApprovalBody, _ error) {
 	query := url.Values{"namespace": {namespace}, "comment": {f.Comment}, "reuse": {"true"}} // no warning, as the result names an existing one
+	if merge {
+		query.Set("merge", "true")
+	}
 	err := server.Call(env.Context(), http.MethodPost, "/requests", query, apitypes.ChangesBody{Changes: changes}, &opened)
 	return opened, client.AsConflict(err)
 }

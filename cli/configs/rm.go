@@ -331,7 +331,7 @@ func (c *RmCmd) request(env *command.Env, server *client.Client, keys []resource
 	if len(changes) == 0 {
 		return c.PrintData(env.Stdout, all)
 	}
-	opened, err := c.openRequest(env, server, namespace, changes...)
+	opened, err := c.openRequest(env, server, namespace, false, changes...)
 	if err != nil {
 		return err
 	}

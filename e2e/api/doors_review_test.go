@@ -115,6 +115,7 @@ func updatesRequest(actions ...string) func(*world) {
 func openRequestSamples() sampleSet {
 	return merged(createsOnly(), changesSamples(nil), sampleSet{
 		"reuse": {noEffect: "it only turns off the warning that the request exists already"},
+		"merge": {noEffect: "it only matters for a change with a condition, after a later change of its file"},
 	})
 }
 

@@ -22,6 +22,8 @@ type authority struct {
 	assumes enumSet[writeRule]
 	// request is the request that is being published, in modeRequest.
 	request *review.Request
+	// isOutlook means that the request is only checked, for its page.
+	isOutlook bool
 	// rollout is the record of the rollout that makes the changes, as it is after them, in modeRollout.
 	rollout *rollout.Record
 	// newFiles saves a plan from reading the history of each file that it creates. It may be nil.

@@ -98,15 +98,14 @@ func (o Requests) starter(g *config.Gray) *review.Request {
 	if g == nil || Rollouts(o).active(g.Key, g.Name) != nil {
 		return nil
 	}
-	md5 := config.MD5(g.Content)
 	for _, r := range o.d.Requests.All() {
 		publishedCanary := r.Status == review.Published && r.Set == ""
-		sameContent := r.Key(&r.Items[0]) == g.Key && r.Items[0].MD5 == md5
-		if !publishedCanary || !sameContent {
+		if !publishedCanary || r.Key(&r.Items[0]) != g.Key {
 			continue
 		}
 		// Stored requests of format 2 name no canary, so the MD5 must do until the first change.
-		if r.Canary == "" || r.Canary == g.Name && r.CanaryRevision == g.Revision {
+		isUnnamed := r.Canary == "" && r.Items[0].MD5 == config.MD5(g.Content)
+		if isUnnamed || r.Canary == g.Name && r.CanaryRevision == g.Revision {
 			return r
 		}
 	}
@@ -127,12 +126,11 @@ func (o Requests) approvalFor(ctx context.Context, c Caller, ch *candidate) (*re
 		if !usable || !publishesOnlyKey || o.lapsed(r) != nil {
 			continue
 		}
-		items, err := o.load(ctx, r)
+		it, err := o.approvedChange(ctx, r, g)
 		if err != nil {
 			return nil, err
 		}
-		it := &items[0]
-		if !o.mayCompare(c, ch, r, it) || o.changed(r, items) != nil || !it.publishes(&ch.Change) {
+		if it == nil || !o.mayCompare(c, ch, r, it) || !it.publishes(&ch.Change) {
 			continue
 		}
 		if r == running {
@@ -146,6 +144,28 @@ func (o Requests) approvalFor(ctx context.Context, c Caller, ch *candidate) (*re
 		}
 	}
 	return nil, nil
+}
+
+// approvedChange returns the only change of a request with the content that its approval covers now, nil if it covers none. If the
+// request is published, g is the canary that it has started, which may have been merged. That is covered until the configuration changes.
+func (o Requests) approvedChange(ctx context.Context, r *review.Request, g *config.Gray) (*storedItem, error) {
+	items, err := o.load(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	if r.Status != review.Published {
+		f, err := o.follow(ctx, r, items)
+		if err != nil || f.files[0].stale != "" {
+			return nil, err
+		}
+		return &f.items[0], nil
+	}
+	now := o.d.Configs.Item(g.Key)
+	if now == nil || !Configs(o).isAsAt(now.Formal, r.Items[0].Base) && Rollouts(o).newer(now, g) != 0 {
+		return nil, nil
+	}
+	items[0].content = g.Content
+	return &items[0], nil
 }
 
 // mayCompare reports whether the caller may learn that a change equals that of a request. A match must not confirm a

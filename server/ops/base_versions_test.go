@@ -30,7 +30,7 @@ func (r trial) publishAgain(change func(*Change)) {
 		r.t.Errorf("publishing again gave the revision %d and disturbed %v, want a new revision and nothing", out.Revision, out.Disturbs)
 	}
 	r.restart()
-	r.d.bases = new(baseCache)
+	r.d.bases, r.d.stale = new(baseCache), new(staleCache)
 }
 
 func TestScheduleOutlastsAnIdenticalPublish(t *testing.T) {
@@ -43,8 +43,8 @@ func TestScheduleOutlastsAnIdenticalPublish(t *testing.T) {
 	}{
 		{name: "identical", want: review.Published, content: "211", meanwhile: func(r trial) { r.publishAgain(nil) }},
 		{name: "changed and back", want: review.Published, content: "211", meanwhile: changeAndBack},
-		{name: "other content", want: review.Stale, content: "113", meanwhile: func(r trial) { r.must(r.write("rw", "113", nil)) }},
-		{name: "other description", want: review.Stale, content: "111", meanwhile: func(r trial) {
+		{name: "other value", want: review.Stale, content: "311", meanwhile: func(r trial) { r.must(r.write("rw", "311", nil)) }},
+		{name: "other description", want: review.Published, content: "211", meanwhile: func(r trial) {
 			r.must(r.write("rw", "111", withDescription))
 		}},
 	} {

@@ -43,6 +43,8 @@ type Change struct {
 	// RevisionIsBase says that IfRevision only names the version from which the content was made, and is no condition of
 	// the caller.
 	RevisionIsBase bool
+	// Conditional says that a user typed IfMatch or IfRevision. As a request, the change is then not merged with later versions.
+	Conditional bool
 	// RefuseDropped refuses a canary with attributes that only a configuration can have. Nacos' APIs ignore them.
 	RefuseDropped bool
 

@@ -237,6 +237,7 @@ func (o Configs) submitKeys(ctx context.Context, c Caller, kc *KeyChange, edited
 		Key: kc.Key, Content: edited.v.text, IfRevision: r.Revision, Keep: config.AllFields &^ config.FieldDataKey,
 	}}
 	ch.RevisionIsBase = kc.IfRevision == 0 && kc.IfMatch == ""
+	ch.Conditional = !ch.RevisionIsBase
 	if !kc.Request {
 		ch.Note.Comment = kc.Comment
 		r.Written = true

@@ -7,11 +7,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/excerpt"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/domain/rollout"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 )
@@ -27,6 +29,8 @@ type Disturbance struct {
 	// Request is the number of a request or schedule, and PublishMs its time.
 	Request   uint64
 	PublishMs int64
+	// EitherWay means that the change has no time yet. If it gets a later one than the schedule, it becomes stale instead.
+	EitherWay bool
 	// EndedMs and Namespace are when and where a rollout was rolled back. For OfIncident, it is when the version was published.
 	EndedMs   int64
 	Namespace string
@@ -77,6 +81,8 @@ const (
 	Stale    Effect = "stale"    // it must be updated before it can be published
 	Repeated Effect = "repeated" // the change has the same content
 	Kept     Effect = "kept"     // running clients may keep the values of the removed keys
+	// Precedes means that a schedule is published before the request that is being checked, and makes that request stale.
+	Precedes Effect = "precedes"
 	// Restarted is reported instead of Paused if the rollout also returns to its first step.
 	Restarted Effect = "restarted"
 	// NeedsRestart is reported instead of Kept after a rollback or undo has removed the keys: the clients may have to restart to drop the
@@ -114,8 +120,11 @@ func (d Disturbance) String() string {
 		return fmt.Sprintf("%s: %s doesn't get this change; %s until you update or stop it", name, subject, d.whoKeeps())
 	case d.Effect == Restarted:
 		return fmt.Sprintf("%s: %s pauses and returns to its first step; the other clients get the published version", name, subject)
+	case d.Effect == Precedes:
+		const text = "%s: %s is published first, at %s; this request will then need an update"
+		return fmt.Sprintf(text, name, subject, clock.Readable(d.PublishMs))
 	case d.Kind == OfSchedule:
-		return fmt.Sprintf("%s: %s, scheduled for %s, will not be published unless it is updated", name, subject, utcTime(d.PublishMs))
+		return fmt.Sprintf("%s: %s, scheduled for %s, will not be published unless it is updated", name, subject, clock.Readable(d.PublishMs))
 	case d.Kind == OfRequest:
 		return fmt.Sprintf("%s: %s becomes stale, and must be updated before it can be published", name, subject)
 	}
@@ -172,17 +181,10 @@ func (d Disturbance) hosts() string {
 	return d.ClientList() + " and " + unknown
 }
 
-// disturbances returns what a change is about to disturb, assuming that merges succeed. It allocates nothing if there
+// disturbances returns what a change is about to disturb, assuming that merges into canaries succeed. It allocates nothing if there
 // is no canary and no request.
-func (o Configs) disturbances(by *authority, ch *candidate) (list []Disturbance) {
-	it := o.d.Configs.Item(ch.Key)
-	if it != nil && by.applies(ruleDisturbedCanaries, ch) {
-		for _, g := range it.Grays {
-			if d := o.disturbedCanary(by, ch, g); d.Effect != "" {
-				list = append(list, d)
-			}
-		}
-	}
+func (o Configs) disturbances(ctx context.Context, by *authority, ch *candidate) []Disturbance {
+	list := o.disturbedCanaries(by, ch)
 	if by.applies(ruleRepeatedHarm, ch) {
 		if r := Rollouts(o).rolledBack(by.caller, ch); r != nil {
 			list = append(list, repeatOf(ch.Key, r, nil))
@@ -194,19 +196,43 @@ func (o Configs) disturbances(by *authority, ch *candidate) (list []Disturbance)
 	own := cmp.Or(by.request, ch.approval)
 	for _, r := range o.d.Requests.Pending(ch.Key) {
 		isOwn := own != nil && own.ID == r.ID
-		sameVersion := ch.changesPublished() || ch.Rollout != nil || r.Items[0].Gray == ch.gray()
-		if isOwn || !sameVersion || Requests(o).IsStale(r) || o.likenessAfter(by.caller, ch) == identical {
+		isGoneBy := by.isOutlook && Requests(o).goesOutBefore(r, own)
+		if isOwn || isGoneBy || Requests(o).IsStale(r) {
 			continue
 		}
-		d := Disturbance{Key: ch.Key, Kind: OfRequest, Effect: Stale, Request: r.ID}
-		if r.PublishMs != 0 {
-			d.Kind = OfSchedule
-			d.PublishMs = r.PublishMs
+		if reason := Requests(o).staleAfter(ctx, by, ch, r); reason != "" {
+			d := by.caller.disturbedRequest(ch.Key, r)
+			isTimed := own != nil && own.PublishMs != 0
+			d.EitherWay = !isTimed && (reason == StaleConflict || reason == StaleNoKeys)
+			list = append(list, d)
 		}
-		if by.caller.mayAll(auth.View, r) {
-			d.User = r.Author
+	}
+	return list
+}
+
+// disturbedRequest describes a request that becomes stale.
+func (c Caller) disturbedRequest(k config.Key, r *review.Request) Disturbance {
+	d := Disturbance{Key: k, Kind: OfRequest, Effect: Stale, Request: r.ID}
+	if r.PublishMs != 0 {
+		d.Kind = OfSchedule
+		d.PublishMs = r.PublishMs
+	}
+	if c.mayAll(auth.View, r) {
+		d.User = r.Author
+	}
+	return d
+}
+
+// disturbedCanaries returns what a change does to the canaries and rollouts of its configuration.
+func (o Configs) disturbedCanaries(by *authority, ch *candidate) (list []Disturbance) {
+	it := o.d.Configs.Item(ch.Key)
+	if it == nil || !by.applies(ruleDisturbedCanaries, ch) {
+		return nil
+	}
+	for _, g := range it.Grays {
+		if d := o.disturbedCanary(by, ch, g); d.Effect != "" {
+			list = append(list, d)
 		}
-		list = append(list, d)
 	}
 	return list
 }
@@ -265,7 +291,7 @@ func (o Configs) effectOfPublish(c Caller, ch *candidate, g *config.Gray, isRoll
 
 // previewDisturbances also tries the merges, unless a conflict could confirm a guess of a secret.
 func (o Configs) previewDisturbances(ctx context.Context, by *authority, ch *candidate) []Disturbance {
-	list := slices.DeleteFunc(o.disturbances(by, ch), func(d Disturbance) bool {
+	list := slices.DeleteFunc(o.disturbances(ctx, by, ch), func(d Disturbance) bool {
 		return d.Effect == Stale && by.request == nil && Requests(o).alreadyHas(ctx, by.caller, d.Request, ch)
 	})
 	it := o.d.Configs.Item(ch.Key)

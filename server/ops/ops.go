@@ -105,6 +105,7 @@ type Deps struct {
 
 	reveals   *reveals
 	bases     *baseCache
+	stale     *staleCache
 	keyQueues keyQueues
 	// requestQueue lets the new requests of this node take turns, so that they rarely refuse each other; see openOnce.
 	requestQueue queue
@@ -184,6 +185,7 @@ func New(deps Deps) *Ops {
 	d.reveals = newReveals()
 	d.keyQueues = newKeyQueues()
 	d.bases = new(baseCache)
+	d.stale = new(staleCache)
 	d.requestQueue = newQueue()
 	d.stageWords = new(resultCache[[]string])
 	d.firstFiles = new(resultCache[config.Key])

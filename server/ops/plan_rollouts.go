@@ -78,7 +78,7 @@ func (p *planner) meetRollout(ch *candidate, row *Row) error {
 		}
 	}
 	ch.supersedes = r
-	row.Disturbs = slices.DeleteFunc(p.disturbances(&p.by, ch), func(d Disturbance) bool { return d.Kind != OfRollout })
+	row.Disturbs = slices.DeleteFunc(p.disturbedCanaries(&p.by, ch), func(d Disturbance) bool { return d.Kind != OfRollout })
 	return nil
 }
 

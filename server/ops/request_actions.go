@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/excerpt"
@@ -170,7 +169,7 @@ func (o Requests) authorize(ctx context.Context, c Caller, r *review.Request, a 
 		return err
 	}
 	if a.Unschedule {
-		c.warn("the time of request %d, %s, has passed; publish it now or schedule it again", r.ID, utcTime(publishMs))
+		c.warn("the time of request %d has passed; publish it now or schedule it again", r.ID)
 	}
 	return nil
 }
@@ -233,51 +232,19 @@ func (o Requests) holder(r *review.Request, as *review.Authority, mayExpire bool
 	return c, nil
 }
 
-// changed returns a Conflict fault (config.CodeCAS) if configurations of a request have changed since it was made.
-// Without the stored items, it misses what other programs changed in the database while no server was running.
-func (o Requests) changed(r *review.Request, items []storedItem) *fault.Error {
-	var names []string
-	for i := range r.Items {
-		k := r.Key(&r.Items[i])
-		e := Configs(o).formal(k)
-		changedOffline := e != nil && items != nil && items[i].BaseMD5 != "" && items[i].BaseMD5 != e.MD5
-		if changedOffline || !Configs(o).isAsAt(e, r.Items[i].Base) {
-			names = append(names, k.Group+"/"+k.DataID)
-		}
-	}
-	if names == nil {
-		return nil
-	}
-	return fault.New(fault.Conflict, "changed since the request was made: %s", strings.Join(names, ", ")).WithCode(config.CodeCAS)
-}
-
-// compareBases reads what `changed` needs from the history, and returns an error if it can't; see Configs.likeness.
-func (o Requests) compareBases(ctx context.Context, r *review.Request) error {
-	for i := range r.Items {
-		b := baseVersion{key: r.Key(&r.Items[i]), revision: r.Items[i].Base}
-		if _, err := Configs(o).compareBase(ctx, b, Configs(o).formal(b.key)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// recheck returns the changes of a request. If it is outdated or has lost its authority, recheck calls end instead.
-func (o Requests) recheck(ctx context.Context, c Caller, r *review.Request) ([]storedItem, error) {
-	items, err := o.load(ctx, r)
+// recheck returns a request as it would be published now. If it is stale or has lost its authority, recheck calls end instead.
+func (o Requests) recheck(ctx context.Context, c Caller, r *review.Request) (*following, error) {
+	f, err := o.loadAndFollow(ctx, r)
 	if err != nil {
 		return nil, err
 	}
-	if err := o.compareBases(ctx, r); err != nil {
-		return nil, err
+	if reason := cmp.Or(o.lapsed(r), f.staleFault()); reason != nil {
+		return nil, o.end(ctx, c, r, reason)
 	}
-	if f := cmp.Or(o.lapsed(r), o.changed(r, items)); f != nil {
-		return nil, o.end(ctx, c, r, f)
-	}
-	if items[0].InCreated && !o.d.Namespaces.Created(r.Namespace) {
+	if f.items[0].InCreated && !o.d.Namespaces.Created(r.Namespace) {
 		return nil, o.end(ctx, c, r, deletedNamespace(r.Namespace))
 	}
-	return items, nil
+	return f, nil
 }
 
 // isTriedOnSome reports whether a request for all clients was published as a canary first, which is still running.
@@ -298,8 +265,8 @@ func (o Requests) publish(ctx context.Context, c Caller, r *review.Request) erro
 	}
 	if r.Status == review.Open {
 		state := "open: another user must approve it first"
-		if changed := o.changed(r, nil); changed != nil {
-			state = "stale: " + changed.Text + "; update it in the console, or withdraw it and open a new one"
+		if f, err := o.loadAndFollow(ctx, r); err == nil && f.whyStale() != "" {
+			state = "stale: " + f.whyStale() + "; update it in the console, or withdraw it and open a new one"
 		}
 		return fault.New(fault.Conflict, "request %d is %s", r.ID, state).WithCode(review.CodeState)
 	}
@@ -310,17 +277,17 @@ func (o Requests) publish(ctx context.Context, c Caller, r *review.Request) erro
 	if r.Status != review.Approved && r.Status != review.Scheduled {
 		return fault.New(fault.Conflict, "request %d is %s", r.ID, r.Status).WithCode(review.CodeState)
 	}
-	stored, err := o.recheck(ctx, c, r)
-	if stored == nil {
+	merged, err := o.recheck(ctx, c, r)
+	if merged == nil {
 		return err
 	}
 	// Groups of the first clients that are back would be too large once all are, and no user is there to notice that.
-	if stored[0].Rollout != nil && c.user == nil {
+	if merged.items[0].Rollout != nil && c.user == nil {
 		if f := o.d.Observe(ctx, []config.Key{r.Key(&r.Items[0])}, nil).Reconnecting(); f != nil {
 			return f
 		}
 	}
-	err = o.commitStored(ctx, c, r, stored)
+	err = o.commitFollowing(ctx, c, r, merged)
 	f := permanent(err)
 	if f == nil || lacksClients(f) {
 		return err
@@ -336,23 +303,20 @@ func (o Requests) publish(ctx context.Context, c Caller, r *review.Request) erro
 	return o.end(ctx, c, r, f)
 }
 
-// commitStored makes the changes of a request. They replace the published versions that are identical to their bases. If another
-// such version comes first, it tries again.
-func (o Requests) commitStored(ctx context.Context, c Caller, r *review.Request, stored []storedItem) error {
-	const codeRepublished fault.Code = "republished"
-	return o.d.untilCurrent(ctx, codeRepublished, func() error {
-		if err := o.compareBases(ctx, r); err != nil {
-			return err
-		}
-		want := requested(r, stored)
-		published := make([]*config.Entry, len(want))
-		for i := range want {
-			e := Configs(o).formal(want[i].Key)
-			if published[i] = e; e != nil && want[i].Gray == nil && Configs(o).isAsAt(e, r.Items[i].Base) {
-				want[i].IfRevision = e.Revision
+// commitFollowing makes the changes of a request, on the condition that they replace the versions with which they were merged. If
+// another change comes first, it merges them again.
+func (o Requests) commitFollowing(ctx context.Context, c Caller, r *review.Request, f *following) error {
+	const codeOvertaken fault.Code = "overtaken"
+	return o.d.untilCurrent(ctx, codeOvertaken, func() (err error) {
+		if !o.isCurrent(f) {
+			if f, err = o.loadAndFollow(ctx, r); err != nil {
+				return err
 			}
 		}
-		a, err := Configs(o).admit(ctx, byRequest(r), want...)
+		if stale := f.staleFault(); stale != nil {
+			return stale
+		}
+		a, err := Configs(o).admit(ctx, byRequest(r), requested(f.Request, f.items)...)
 		if err != nil {
 			return err
 		}
@@ -364,10 +328,8 @@ func (o Requests) commitStored(ctx context.Context, c Caller, r *review.Request,
 		if err := o.d.Strong(ctx); err != nil {
 			return err
 		}
-		for i := range want {
-			if Configs(o).formal(want[i].Key) != published[i] {
-				return fault.New(fault.Conflict, "%s was published meanwhile", want[i].Key).WithCode(codeRepublished)
-			}
+		if !o.isCurrent(f) {
+			return fault.New(fault.Conflict, "a configuration of request %d was published meanwhile", r.ID).WithCode(codeOvertaken)
 		}
 		return err
 	})
@@ -382,7 +344,7 @@ func (o Requests) end(ctx context.Context, c Caller, r *review.Request, reason *
 	if err != nil {
 		return err
 	}
-	a := review.Action{Name: review.ActFailed, Text: reason.Text}
+	a := review.Action{Name: review.ActFailed, Text: reason.Text, Updates: r.Updates, IfUpdates: true}
 	result := error(reason)
 	if reason.Code == config.CodeCAS {
 		a.Name = review.ActStale

@@ -42,9 +42,13 @@ type storedItem struct {
 	StopCanaries bool `json:"stopCanaries,omitzero"`
 	// GoesBack is set by an undo or a restore, which need no rollout.
 	GoesBack bool `json:"goesBack,omitzero"`
+	// Undoes is set by an undo. Unlike a restore, that takes back only the keys of one change.
+	Undoes bool `json:"undoes,omitzero"`
+	// Conditional is Change.Conditional.
+	Conditional bool `json:"conditional,omitzero"`
 	// Origin is set by a promotion.
 	Origin config.Origin `json:"origin,omitzero"`
-	// Applied is config.Note.Applied. An update clears it, because the folder lacks what the update merges.
+	// Applied is config.Note.Applied. A merge clears it, because the folder lacks the other changes.
 	Applied bool `json:"applied,omitzero"`
 	// InCreated means that the namespace had been created. If it no longer is, the request must not bring it back. That covers a request
 	// that is opened during the deletion, and a deletion by a Nacos server on the same database.
@@ -107,6 +111,8 @@ func (o Requests) describe(c Caller, ch *candidate, it *storedItem) (review.Item
 		it.Origin = ch.Note.Origin
 	}
 	it.GoesBack = ch.goesBack()
+	it.Undoes = it.GoesBack && ch.Note.Kind == config.NoteUndo
+	it.Conditional = ch.Conditional
 	it.Applied = ch.Note.Applied
 	it.InCreated = o.d.Namespaces.Created(k.Namespace)
 	if now != nil && now.Formal != nil {
@@ -224,8 +230,11 @@ func (it *storedItem) changesAttributes(e *config.Entry) bool {
 	return was.Differ(&now)&^it.Keep&^config.FieldDataKey != 0
 }
 
-// Proposal is one change of a request, compared with the version that it is based on.
+// Proposal is one change of a request, compared with the version that it is based on. While the request waits, the change is merged
+// with the published version, unless it is stale.
 type Proposal struct {
+	// Base is the revision of Old, 0 if the change creates the configuration.
+	Base uint64
 	// Old and New are the two sides for a diff; see Lens.Pair. Type is the type of the new one.
 	Old, New []byte
 	Type     string
@@ -241,6 +250,61 @@ type Proposal struct {
 	StopsCanaries bool
 	// Origin is zero unless the change is a promotion; see Stages.Origin.
 	Origin config.Origin
+	// OfCanary compares the change with the running canary that it replaces. It is nil if there is none.
+	OfCanary *Sides
+	// AsStored is the comparison before the merge, to whose lines comments refer. It is nil if the change isn't merged.
+	AsStored *Sides
+}
+
+// Sides are the two sides of a diff.
+type Sides struct{ Old, New []byte }
+
+// shownChange is a Proposal without its sides, and the contents for them. Those that it lacks are zero.
+type shownChange struct {
+	Proposal
+	before, after             Content
+	storedBefore, storedAfter Content
+	canary                    Content
+}
+
+// show returns change i of a request as it would be published now. f must have it as it is stored.
+func (o Requests) show(ctx context.Context, f *following, i int) (s shownChange, err error) {
+	k := f.Key(&f.Items[i])
+	s.Proposal, s.before, s.after, err = o.proposal(ctx, f.Request, i, &f.items[i])
+	if err == nil && !f.Status.IsClosed() {
+		err = o.followFile(ctx, f, i, o.d.Configs.Item(k))
+	}
+	if err == nil && f.files[i].isMerged {
+		s.storedBefore, s.storedAfter = s.before, s.after
+		s.Proposal, s.before, s.after, err = o.proposal(ctx, f.Request, i, &f.items[i])
+	}
+	if err != nil {
+		return s, err
+	}
+	replaced, err := o.pastBody(ctx, k, f.items[i].Gray, f.items[i].GrayBase)
+	if replaced != nil {
+		s.OldRule, s.canary = &replaced.Rule, replaced.Content
+	}
+	return s, err
+}
+
+// setSides fills in the diffs of the proposal.
+func (s *shownChange) setSides(pair func(before, after Content) (a, b []byte)) {
+	sides := func(before, after Content) *Sides {
+		if before.v == nil {
+			return nil
+		}
+		a, b := pair(before, after)
+		return &Sides{a, b}
+	}
+	s.Old, s.New = pair(s.before, s.after)
+	s.OfCanary = sides(s.canary, s.after)
+	s.AsStored = sides(s.storedBefore, s.storedAfter)
+}
+
+// markAllSecrets marks each secret of a content as changed.
+func markAllSecrets(masked []byte) []byte {
+	return bytes.ReplaceAll(mask.Plain(masked), []byte(mask.Placeholder), []byte(mask.Changed))
 }
 
 // Proposals returns the changes of a request, starting at index `from`. `reveal` shows the secrets that the caller may
@@ -256,32 +320,38 @@ func (o Requests) Proposals(ctx context.Context, c Caller, id uint64, from int, 
 	}
 	var denied error
 	shown := false
+	f := newFollowing(r, items)
 	for i := from; i < len(items); i++ {
 		k := r.Key(&r.Items[i])
-		p, before, after, err := o.proposal(ctx, r, i, &items[i])
+		p, err := o.show(ctx, f, i)
 		if err != nil {
 			return nil, err
 		}
-		p.Old, p.New = Lens{}.Pair(before, after)
+		before, after := p.before, p.after
+		p.setSides(Lens{}.Pair)
 		p.Hidden = !bytes.Equal(p.Old, before.clear()) || after.v != nil && !bytes.Equal(p.New, after.clear())
 		if p.Hidden && reveal {
 			err := c.refuseReveal(k, c.denial(auth.Read, auth.OfConfig(k)))
 			if err == nil {
-				p.Old, p.New = c.revealed(before), c.revealed(after)
+				p.setSides(func(a, b Content) ([]byte, []byte) { return c.revealed(a), c.revealed(b) })
 				p.Hidden = false
 				shown = true
 			}
 			denied = cmp.Or(denied, err)
 		}
+		mayBeGuess := items[i].Typed != "" && !c.reads(k)
+		if mayBeGuess && p.OfCanary != nil {
+			p.OfCanary.New = markAllSecrets(p.OfCanary.New)
+		}
 		switch {
 		case !p.Hidden:
 		case after.v == nil:
 			p.New = nil
-		case items[i].Typed != "" && !c.reads(k) && before.v != nil:
-			p.New = bytes.ReplaceAll(mask.Plain(p.New), []byte(mask.Placeholder), []byte("((hidden-changed))"))
+		case mayBeGuess && before.v != nil:
+			p.New = markAllSecrets(p.New)
 			p.Unsure = true
 		}
-		list = append(list, p)
+		list = append(list, p.Proposal)
 	}
 	if denied != nil && !shown {
 		return nil, denied
@@ -308,38 +378,27 @@ func (o Requests) RevealSecret(ctx context.Context, c Caller, id uint64, i int, 
 	if err != nil {
 		return Proposal{}, err
 	}
-	p, before, after, err := o.proposal(ctx, r, i, &items[i])
+	p, err := o.show(ctx, newFollowing(r, items), i)
 	if err != nil {
 		return Proposal{}, err
 	}
-	p.Old, p.New = lens.Pair(before, after)
+	p.setSides(lens.Pair)
 	p.Hidden = true
-	if after.v == nil {
+	if p.after.v == nil {
 		p.New = nil
 	}
-	return p, nil
+	return p.Proposal, nil
 }
 
 // proposal returns change i of a request without the sides of its diff, and their contents.
 func (o Requests) proposal(ctx context.Context, r *review.Request, i int, it *storedItem) (p Proposal, before, after Content, err error) {
 	k := r.Key(&r.Items[i])
 	base := r.Items[i].Base
-	versions := o.d.Configs.Versions.At
-	var old *config.Version
-	if it.GrayBase != 0 {
-		old, err = versions(ctx, k, it.Gray, it.GrayBase)
-		if old != nil && old.After != nil {
-			p.OldRule = &old.After.Rule
-		}
+	old, err := o.pastBody(ctx, k, "", base)
+	if old != nil {
+		p.Before, before = old.Attributes, old.Content
 	}
-	old = nil
-	if base != 0 && err == nil {
-		old, err = versions(ctx, k, "", base)
-	}
-	if old != nil && old.After != nil {
-		p.Before = old.After.Attributes
-		before, err = Configs(o).pastContent(ctx, k, "", base, old.After)
-	}
+	p.Base = base
 	p.After = p.Before
 	p.Type = p.Before.Type
 	p.Rule = it.Rule

@@ -3,11 +3,9 @@ package ops
 // This file keeps the texts that updates of a request have replaced, so that a reviewer sees what changed since their last look.
 
 import (
-	"bytes"
 	"context"
 	"slices"
 
-	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/review"
 )
@@ -128,7 +126,7 @@ func (o Requests) editSince(ctx context.Context, c Caller, r *review.Request, i 
 	}
 	edit.Old, edit.New = Lens{}.Pair(oldText, text)
 	if mayBeGuess {
-		edit.New = bytes.ReplaceAll(mask.Plain(edit.New), []byte(mask.Placeholder), []byte(mask.Changed))
+		edit.New = markAllSecrets(edit.New)
 	}
 	return edit, nil
 }

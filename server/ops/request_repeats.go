@@ -56,30 +56,28 @@ func (o Requests) findSame(ctx context.Context, c Caller, r *review.Request, con
 		return nil, nil
 	}
 	for _, other := range o.d.Requests.All() {
-		if other.Status.IsClosed() || !isSameTime(other, r) || !o.hasSameItems(other, r) {
+		if other.Status.IsClosed() || !isSameTime(other, r) || !hasSameFiles(other, r) {
 			continue
 		}
 		private := (typed || r.Direct) && other.Author != c.Name()
 		if private || !c.mayAll(auth.View, other) || o.lapsed(other) != nil {
 			continue
 		}
-		switch stored, err := o.comparableContents(ctx, other); {
+		switch isRepeat, err := o.isRepeatOf(ctx, other, r, contents); {
 		case fault.KindOf(err) == fault.NotFound: // deleted meanwhile
 		case err != nil:
 			return nil, err
-		case bytes.Equal(stored, contents):
+		case isRepeat:
 			return other, nil
 		}
 	}
 	return nil, nil
 }
 
-// hasSameItems reports whether a new request has the items of an earlier one. Their bases may be identical versions.
-func (o Requests) hasSameItems(earlier, r *review.Request) bool {
-	return earlier.Namespace == r.Namespace && slices.EqualFunc(earlier.Items, r.Items, func(was, now review.Item) bool {
-		base := was.Base
-		was.Base = now.Base
-		return was == now && (base == now.Base || Configs(o).isAsAt(Configs(o).formal(r.Key(&now)), base))
+// hasSameFiles reports whether two requests change the same configurations or canaries.
+func hasSameFiles(a, b *review.Request) bool {
+	return a.Namespace == b.Namespace && slices.EqualFunc(a.Items, b.Items, func(x, y review.Item) bool {
+		return a.Key(&x) == b.Key(&y) && x.Gray == y.Gray && x.Remove == y.Remove
 	})
 }
 
@@ -92,31 +90,34 @@ func (o Requests) alreadyHas(ctx context.Context, c Caller, id uint64, ch *candi
 	if r == nil || !becomesRequest || ch.Remove {
 		return false
 	}
-	md5 := config.MD5(ch.Content)
-	at := slices.IndexFunc(r.Items, func(it review.Item) bool { return r.Key(&it) == ch.Key && it.MD5 == md5 })
-	if at < 0 || !isSameTime(r, &review.Request{}) || !c.mayAll(auth.View, r) {
+	if !isSameTime(r, &review.Request{}) || !c.mayAll(auth.View, r) {
 		return false
 	}
-	items, err := o.load(ctx, r)
-	if err != nil { // The warning stays.
+	f, err := o.followOne(ctx, r, indexOf(r, ch.Key), o.d.Configs.Item(ch.Key))
+	if err != nil || f.Items[0].MD5 != config.MD5(ch.Content) { // After an error, the warning stays.
 		return false
 	}
 	typed := Configs(o).typedSecrets(c, ch)
-	return items[at].Typed == typed && (typed == "" || r.Author == c.Name())
+	return f.items[0].Typed == typed && (typed == "" || r.Author == c.Name())
 }
 
-// comparableContents returns the contents of a request as a repeat of it would encode them now. Its namespace may have been
-// created since, and a stored request can lack InCreated.
-func (o Requests) comparableContents(ctx context.Context, r *review.Request) ([]byte, error) {
-	items, err := o.load(ctx, r)
-	if err != nil {
-		return nil, err
+// isRepeatOf reports whether a new request has the items and contents that an earlier one would publish now.
+func (o Requests) isRepeatOf(ctx context.Context, earlier, r *review.Request, contents []byte) (bool, error) {
+	for i := range r.Items {
+		if was, now := earlier.Items[i], r.Items[i]; was.Base == now.Base && was != now { // no need to read the contents
+			return false, nil
+		}
 	}
-	for i := range items {
-		items[i].InCreated = items[i].InCreated || o.d.Namespaces.Created(r.Namespace)
+	f, err := o.loadAndFollow(ctx, earlier)
+	if err != nil || !slices.Equal(f.Items, r.Items) {
+		return false, err
 	}
-	forgetEarlier(items)
-	return encodeItems(items)
+	for i := range f.items { // the namespace may have been created since, and a stored request can lack InCreated
+		f.items[i].InCreated = f.items[i].InCreated || o.d.Namespaces.Created(r.Namespace)
+	}
+	forgetEarlier(f.items)
+	merged, err := encodeItems(f.items)
+	return err == nil && bytes.Equal(merged, contents), nil
 }
 
 // isSameTime reports whether a new request asks for the time of an earlier one. A request without a time also matches one

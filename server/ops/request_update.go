@@ -12,74 +12,13 @@ import (
 	"github.com/nacre-server/nacre/server/domain/review"
 )
 
-// IsStale reports whether a request must be updated before it can be approved or published.
-func (o Requests) IsStale(r *review.Request) bool {
-	return !r.Status.IsClosed() && o.changed(r, nil) != nil
-}
-
-// Blockers are what keeps a request from being published, other than a missing approval.
-type Blockers struct {
-	// Changed are the configurations that have changed since, and Conflicts those of them that can't be merged.
-	Changed, Conflicts []config.Key
-	// Invalid says which validation rule the changes break, nil for none.
-	Invalid error
-	// Disturbs lists what publishing the request would do to other changes in progress.
-	Disturbs []Disturbance
-}
-
-// Blockers checks a request that isn't closed against the current configurations and rules.
-func (o Requests) Blockers(ctx context.Context, c Caller, id uint64) (b Blockers, _ error) {
-	r, err := o.find(c, id)
-	if err != nil {
-		return b, err
-	}
-	items, err := o.load(ctx, r)
-	if err != nil {
-		return b, err
-	}
-	for i := range items {
-		if !o.isOutdated(r, i) {
-			continue
-		}
-		_, ok, err := o.rebase(ctx, r, i, &items[i])
-		if err != nil {
-			return b, err
-		}
-		k := r.Key(&r.Items[i])
-		b.Changed = append(b.Changed, k)
-		if !ok {
-			b.Conflicts = append(b.Conflicts, k)
-		}
-	}
-	a, err := Configs(o).admit(ctx, byRequest(r), requested(r, items)...)
-	if lacksClients(err) { // no fault of the request
-		err = nil
-	}
-	b.Invalid = err
-	if err != nil && fault.CodeOf(err) != CodeRollout && !c.mayAll(auth.Read, r) {
-		b.Invalid = fault.New(fault.Invalid, "the request breaks a validation rule")
-	}
-	a.by.caller = c
-	for i := range a.changes {
-		ch := &a.changes[i]
-		ch.known = ch.Content
-		if items[i].Typed == "" { // it has no guess
-			ch.known = Configs(o).proposed(&ch.PublishRequest).Masked()
-		}
-		list := Configs(o).previewDisturbances(ctx, &a.by, ch)
-		if len(items) <= maxRecalled {
-			list = Configs(o).recall(ctx, &a.by, ch, list)
-		}
-		b.Disturbs = append(b.Disturbs, list...)
-	}
-	return b, nil
-}
-
+// isOutdated reports whether the published version differs from the base of change i.
 func (o Requests) isOutdated(r *review.Request, i int) bool {
 	return !Configs(o).isAsAt(Configs(o).formal(r.Key(&r.Items[i])), r.Items[i].Base)
 }
 
-// rebase returns change i of a request, merged with the current version. ok is false after a conflict.
+// rebase returns change i of a request, merged with the current version for an update. Unlike `follow`, it also merges lines, and
+// keys that both sides have changed alike. ok is false after a conflict.
 func (o Requests) rebase(ctx context.Context, r *review.Request, i int, it *storedItem) (ch Change, ok bool, _ error) {
 	k := r.Key(&r.Items[i])
 	now := Configs(o).configOf(Caller{}, Configs(o).formal(k))
@@ -87,12 +26,15 @@ func (o Requests) rebase(ctx context.Context, r *review.Request, i int, it *stor
 		return Removal(k, "", config.Note{}), now != nil, nil
 	}
 	p, base, mine, err := o.proposal(ctx, r, i, it)
-	if err != nil || base.v == nil {
+	if err != nil || !it.isBasedOn(base) || it.Typed != "" { // whether typed secrets merge would confirm a guess
 		return ch, false, err
 	}
-	baseDiffers := it.BaseMD5 != "" && it.BaseMD5 != base.v.md5
-	if baseDiffers || it.Typed != "" { // whether typed secrets merge would tell the author if they equal the stored ones
-		return ch, false, nil
+	if g := o.d.Configs.Item(k).Gray(it.Gray); g != nil && it.GrayBase != 0 && g.Revision != it.GrayBase {
+		seen, err := o.pastBody(ctx, k, it.Gray, it.GrayBase)
+		if seen == nil {
+			return ch, false, err
+		}
+		base, now.Content, now.Opaque = seen.Content, Configs(o).current(k, it.Gray), g.Opaque()
 	}
 	merged, ok := merge(Body{Content: base, Attributes: p.Before}, Body{Content: mine, Attributes: p.After}, now)
 	ch = Change{PublishRequest: config.PublishRequest{Key: k, Attributes: merged.Attributes, IfRevision: now.Revision}, From: merged.Content}
@@ -119,7 +61,7 @@ func (o Requests) Resolve(ctx context.Context, c Caller, id uint64, ch Change) e
 	return o.edit(ctx, c, r, ch)
 }
 
-// update merges all outdated changes of a request with the current versions or, if `resolved` is set, replaces one. Only
+// update merges all stale changes of a request with the current versions or, if `resolved` is set, replaces one. Only
 // the author may choose content, because anybody else could then approve it.
 func (o Requests) update(ctx context.Context, c Caller, r *review.Request, resolved *Change) error {
 	if (resolved != nil || r.Direct) && r.Author != c.Name() {
@@ -146,12 +88,16 @@ func (o Requests) revised(ctx context.Context, c Caller, r *review.Request, reso
 	if err != nil {
 		return nil, nil, err
 	}
-	updates, err := o.updatesOf(ctx, r, stored, resolved)
+	f, err := o.follow(ctx, r, stored)
+	if err != nil {
+		return nil, nil, err
+	}
+	updates, err := o.updatesOf(ctx, r, f, resolved)
 	if err != nil {
 		return nil, nil, err
 	}
 	by := authority{caller: c, mode: modeStore, assumes: only(ruleApproval, ruleRequiredRollout)}
-	all := requested(r, stored)
+	all := requested(f.Request, f.items)
 	order := slices.Sorted(maps.Keys(updates))
 	for _, i := range order {
 		if err := Configs(o).complete(ctx, &by, updates[i]); err != nil {
@@ -181,6 +127,7 @@ func (o Requests) revised(ctx context.Context, c Caller, r *review.Request, reso
 		next.Origin = stored[i].Origin
 		next.InCreated = stored[i].InCreated
 		next.GoesBack = stored[i].GoesBack && resolved == nil
+		next.Undoes = stored[i].Undoes && next.GoesBack
 		next.Earlier = stored[i].replaced(r, i)
 		stored[i] = next
 	}
@@ -188,14 +135,14 @@ func (o Requests) revised(ctx context.Context, c Caller, r *review.Request, reso
 }
 
 // updatesOf returns the changes that `update` replaces, by their index.
-func (o Requests) updatesOf(ctx context.Context, r *review.Request, stored []storedItem, resolved *Change) (map[int]*candidate, error) {
+func (o Requests) updatesOf(ctx context.Context, r *review.Request, f *following, resolved *Change) (map[int]*candidate, error) {
 	updates := make(map[int]*candidate)
 	var conflicts []string
-	for i := range stored {
-		it := &stored[i]
+	for i := range f.items {
+		it := &f.items[i]
 		k := r.Key(&r.Items[i])
 		switch {
-		case resolved == nil && o.isOutdated(r, i):
+		case resolved == nil && f.files[i].stale != "":
 			ch, ok, err := o.rebase(ctx, r, i, it)
 			if err != nil {
 				return nil, err

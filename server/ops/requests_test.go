@@ -214,8 +214,8 @@ func TestCourseOfARequest(t *testing.T) {
 		// Canaries
 		{running + "vw widens, rw moves, vw promotes", "", review.Published, "new"},
 		{"rw asks for a canary, vw approve, rwe fixes, rw publish", config.CodeCAS, review.Approved, "fixed"},
-		{"rw asks for a canary, rwe widens, vw approve, rw publish", config.CodeCAS, review.Stale, "old"},
-		{"rwe tries, rw asks for a canary, rwe widens, vw approve, rw publish", config.CodeCAS, review.Stale, "old"},
+		{"rw asks for a canary, rwe widens, vw approve", config.CodeCAS, review.Open, "old"},
+		{"rwe tries, rw asks for a canary, rwe widens, vw approve", config.CodeCAS, review.Open, "old"},
 		{running + "rw copies", CodeApproval, review.Published, "old"},
 		{running + "vw stops, rw tries", CodeApproval, review.Published, "old"},
 		{running + "vw stops, rwe tries, rw promotes", CodeApproval, review.Published, "old"},

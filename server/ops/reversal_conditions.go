@@ -64,7 +64,7 @@ func (o Configs) applyConditions(c Caller, r *Reversal, to Target) error {
 			case ch.IfAbsent, ch.IfRevision != 0 && ch.IfRevision != revision:
 				return conflict("nothing was changed: %s no longer meets the condition", k)
 			default:
-				ch.IfRevision = revision
+				ch.IfRevision, ch.Conditional = revision, true
 			}
 		}
 	}

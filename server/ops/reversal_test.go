@@ -137,7 +137,9 @@ func TestUpdateMergesRequestAndClearsApproval(t *testing.T) {
 		return err
 	}
 	d.publishYAML(d.k, "a: 1\nb: 1\npassword: old\n")
-	_, err := d.ask(d.as("vw"), NewRequest{}, put(d.k, "a: 2\nb: 1\npassword: ((hidden))\n"))
+	conditional := put(d.k, "a: 2\nb: 1\npassword: ((hidden))\n")
+	conditional.Conditional = true
+	_, err := d.ask(d.as("vw"), NewRequest{}, conditional)
 	d.must(cmp.Or(err, act("rw", review.ActApprove, 0)))
 	d.publishYAML(d.k, "a: 1\nb: 2\npassword: new\n")
 	d.must(act("vw", review.ActUpdate, 0))
@@ -155,7 +157,7 @@ func TestUpdateMergesRequestAndClearsApproval(t *testing.T) {
 	d.must(d.Requests.Resolve(t.Context(), d.as("vw"), 1, resolved))
 	d.restart()
 	d.publishYAML(d.k, "a: 3\nb: 3\npassword: newer\n")
-	d.must(cmp.Or(act("rw", review.ActUpdate, 0), act("rw", review.ActApprove, 3), act("vw", ActPublish, 0)))
+	d.must(cmp.Or(act("rw", review.ActApprove, 2), act("rw", review.ActUpdate, 0), act("vw", ActPublish, 0))) // it needs no update
 	d.expect(review.Published, "a: 4\nb: 3\npassword: newer\n")
 }
 

@@ -29,7 +29,9 @@ func (o Requests) Run(ctx context.Context, c Caller, failed func(error)) error {
 	retry := make(map[uint64]time.Time)
 	examined := make(map[uint64][]any)
 	for {
-		for _, r := range o.d.Requests.All() {
+		all := o.d.Requests.All()
+		slices.SortFunc(all, dueOrder)
+		for _, r := range all {
 			if r.Status.IsClosed() {
 				delete(examined, r.ID)
 				delete(retry, r.ID)
@@ -57,15 +59,18 @@ func (o Requests) Run(ctx context.Context, c Caller, failed func(error)) error {
 	}
 }
 
-// inputs returns the immutable values on which it depends whether an approved request can be published.
+// inputs returns the immutable values on which it depends whether a request can be published.
 func (o Requests) inputs(r *review.Request) []any {
-	if r.Status == review.Open {
-		return nil
-	}
-	all := []any{r, o.d.accessOf(r.Namespace).RequireRollout}
+	all := []any{r, o.period(), o.d.accessOf(r.Namespace).RequireRollout}
 	for i := range r.Items {
 		k := r.Key(&r.Items[i])
 		all = append(all, o.d.Configs.Item(k))
+		if r.Status != review.Scheduled { // only a schedule reports what else is in its way
+			continue
+		}
+		for _, other := range o.d.Requests.Pending(k) {
+			all = append(all, other)
+		}
 		if base, inherits := stages.BaseOf(k); inherits {
 			all = append(all, o.d.Configs.Item(base))
 		}
@@ -91,19 +96,24 @@ func (o Requests) needsAction(r *review.Request, examine bool) bool {
 	switch {
 	case r == nil || r.Status.IsClosed():
 		return false
-	case o.lapsed(r) != nil, examine && r.Status != review.Open:
+	case o.lapsed(r) != nil, examine && (r.Status == review.Scheduled || o.IsStale(r)):
 		return true
 	}
-	return o.isDue(r) && r.BlockedNotice() != missedNotice(r)
+	return o.isDue(r) && !isNoticed(r, missedNotice(r))
+}
+
+// isNoticed reports whether the server's last notice on a request has a text. A stored notice may have its times in another form.
+func isNoticed(r *review.Request, text string) bool {
+	return clock.ReplaceTimes(r.BlockedNotice(), clock.Readable) == text
 }
 
 func missedNotice(r *review.Request) string {
-	return "The server could not publish this at " + utcTime(r.PublishMs) + ". Publish it now, or schedule it again."
+	return "The server could not publish this at " + clock.Readable(r.PublishMs) + ". Publish it now, or schedule it again."
 }
 
 func waitingNotice(r *review.Request) string {
 	return fmt.Sprintf("The rollout that %s scheduled for %s has no healthy clients that it can tell apart. The server retries until %s.",
-		r.Author, utcTime(r.PublishMs), utcTime(r.PublishMs+maxDelay.Milliseconds()))
+		r.Author, clock.Readable(r.PublishMs), clock.Readable(r.PublishMs+maxDelay.Milliseconds()))
 }
 
 // tend publishes a request if it is due, or closes it if it can't be published. It returns only errors that need a retry.
@@ -119,14 +129,14 @@ func (o Requests) tend(ctx context.Context, id uint64, examine bool) error {
 	if !o.needsAction(r, examine) {
 		return nil
 	}
-	err := o.compareBases(ctx, r)
-	if err != nil {
-		return err
-	}
-	if f := cmp.Or(o.lapsed(r), o.changed(r, nil)); f != nil {
-		err = o.end(ctx, Caller{}, r, f)
-	} else if o.isDue(r) && !o.IsMissed(r) {
+	var err error
+	switch lapsed := o.lapsed(r); {
+	case lapsed != nil:
+		err = o.end(ctx, Caller{}, r, lapsed)
+	case o.isDue(r) && !o.IsMissed(r):
 		err = o.publish(ctx, Caller{}, r)
+	case o.IsStale(r):
+		_, err = o.recheck(ctx, Caller{}, r)
 	}
 	r = o.d.Requests.Get(id)
 	if r == nil || r.Status.IsClosed() {
@@ -141,11 +151,8 @@ func (o Requests) tend(ctx context.Context, id uint64, examine bool) error {
 	return o.reportBlocked(ctx, r)
 }
 
-// reportBlocked comments once on a schedule that can't run as it is, which notifies its author.
+// reportBlocked comments once on a request that is stale, or on a schedule that can't run as it is. That notifies its author.
 func (o Requests) reportBlocked(ctx context.Context, r *review.Request) error {
-	if r.Status != review.Scheduled {
-		return nil
-	}
 	text, err := o.whyBlocked(ctx, r)
 	if err != nil {
 		return err
@@ -153,36 +160,53 @@ func (o Requests) reportBlocked(ctx context.Context, r *review.Request) error {
 	return o.comment(ctx, r, text)
 }
 
-// comment records why a schedule is blocked, unless `text` is empty or was recorded last.
+// comment records why a request is blocked, unless `text` is empty or was recorded last.
 func (o Requests) comment(ctx context.Context, r *review.Request, text string) error {
 	text = excerpt.Shorten(text, review.MaxText)
-	if text == "" || text == r.BlockedNotice() {
+	if text == "" || isNoticed(r, text) {
 		return nil
 	}
-	_, err := o.d.Requests.Act(ctx, review.Actor{}, r.ID, review.Action{Name: review.ActBlocked, Text: text})
+	a := review.Action{Name: review.ActBlocked, Text: text}
+	if r.Status != review.Scheduled {
+		a.Name = review.ActComment
+		if len(r.Comments) >= review.MaxComments {
+			return nil
+		}
+	}
+	_, err := o.d.Requests.Act(ctx, review.Actor{}, r.ID, a)
 	return err
 }
 
-// whyBlocked explains why a schedule can't run, without quoting its contents. It returns "" if it can.
+// whyBlocked explains why a request is stale, or a schedule can't run, without quoting its contents. Otherwise it returns "".
 func (o Requests) whyBlocked(ctx context.Context, r *review.Request) (string, error) {
-	lead := fmt.Sprintf("The change that %s scheduled for %s can't be published: ", r.Author, utcTime(r.PublishMs))
 	if o.IsMissed(r) {
 		return missedNotice(r), nil
 	}
-	if o.IsStale(r) {
-		return lead + "it is stale. Update the request.", nil
-	}
-	items, err := o.load(ctx, r)
+	f, err := o.loadAndFollow(ctx, r)
 	if err != nil {
 		return "", err
 	}
-	want := requested(r, items)
+	lead := fmt.Sprintf("The change that %s requested can't be published: ", r.Author)
+	if r.PublishMs != 0 {
+		lead = fmt.Sprintf("The change that %s scheduled for %s can't be published: ", r.Author, clock.Readable(r.PublishMs))
+	}
+	if why := f.whyStale(); why != "" {
+		return lead + "it is stale. Update the request: " + why + ".", nil
+	}
+	if r.Status != review.Scheduled {
+		return "", nil
+	}
+	want := requested(f.Request, f.items)
 	for i := range want {
 		ch := &want[i]
-		crowded := ch.Rollout != nil && mustBeAlone(o.d.Configs.Item(ch.Key), ch.Key, 0) != nil
-		replaced := ch.Gray != nil && Configs(o).current(ch.Key, ch.gray()).Revision() != ch.IfRevision
-		if crowded || replaced {
+		if ch.Rollout != nil && mustBeAlone(f.files[i].onto, ch.Key, 0) != nil {
 			return lead + "another canary is in its way.", nil
+		}
+		switch first, err := o.overtaking(ctx, r, ch.Key); {
+		case err != nil:
+			return "", err
+		case first != nil:
+			return lead + fmt.Sprintf("request %d is published first, and conflicts with it. Edit or withdraw one of them.", first[0].ID), nil
 		}
 	}
 	_, err = Configs(o).admit(ctx, byRequest(r), want...)

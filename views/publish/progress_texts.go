@@ -8,9 +8,9 @@ import (
 type ProgressTexts struct {
 	Rollout                 string
 	Canary, Request, Author string // name or number
-	// Data ID, and one of the above. Blocked also has the time.
+	// Data ID, and one of the above. Blocked, EitherWay and Precedes also have the time.
 	Merged, Bypassed, Paused, Stopped, Replaced, Stale, Blocked string
-	Restarted                                                   string
+	Restarted, EitherWay, Precedes                              string
 	Repeated                                                    string // data ID, ThisContent or ThisValue, namespace, time
 	Caused                                                      string // like Repeated, without the namespace
 	ThisContent, ThisValue                                      string // ThisValue: keys
@@ -31,14 +31,17 @@ type StageNames struct {
 
 var progressTexts = i18n.Add(&ProgressTexts{
 	Rollout: "the rollout", Canary: "the canary %s", Request: "request %s", Author: " by %s",
-	Merged:      "%s: this change will be merged into %s.",
-	Bypassed:    "%s: %s won't get this change until it is updated.",
-	Paused:      "%s: this change pauses %s.",
-	Restarted:   "%s: this change pauses %s and returns it to its first step. The other clients get the published version.",
-	Stopped:     "%s: this change stops %s.",
-	Replaced:    "%s: this change replaces %s.",
-	Stale:       "%s: %s will be stale, and must then be updated.",
-	Blocked:     "%s: %s, scheduled for %s, won't be published unless it is updated.",
+	Merged:    "%s: this change will be merged into %s.",
+	Bypassed:  "%s: %s won't get this change until it is updated.",
+	Paused:    "%s: this change pauses %s.",
+	Restarted: "%s: this change pauses %s and returns it to its first step. The other clients get the published version.",
+	Stopped:   "%s: this change stops %s.",
+	Replaced:  "%s: this change replaces %s.",
+	Stale:     "%s: %s will be stale, and must then be updated.",
+	Blocked:   "%s: %s is scheduled for %s. If this change goes out before then, that request won't be published unless it is updated.",
+	EitherWay: "%s: %s is scheduled for %s, and conflicts with this change. " +
+		"If this change goes out before then, that request will need an update. If it goes out later, this change will.",
+	Precedes:    "%s: %s is published first, on %s. This request will then need an update, or it won't be published.",
 	Repeated:    "%s: %s was rolled back in %s at %s.",
 	Caused:      "%s: %s was published at %s, and probably caused an incident.",
 	ThisContent: "this content", ThisValue: "this value of %s", Failed: "%s of %s clients failed.",
@@ -65,7 +68,9 @@ var progressTexts = i18n.Add(&ProgressTexts{
 	Stopped:     "%s：此变更将停止%s。",
 	Replaced:    "%s：此变更将替换%s。",
 	Stale:       "%s：%s将过期，之后需要更新。",
-	Blocked:     "%s：%s定于 %s 发布，如不更新将不会发布。",
+	Blocked:     "%s：%s定于 %s 发布。如果此变更先发布，该审批单不更新就不会发布。",
+	EitherWay:   "%s：%s定于 %s 发布，与此变更冲突。如果此变更先发布，该审批单需要更新；如果此变更后发布，此变更需要更新。",
+	Precedes:    "%s：%s将于 %s 先发布。届时此审批单需要更新，否则不会发布。",
 	Repeated:    "%s：%s曾在 %s 于 %s 被回滚。",
 	Caused:      "%s：%s曾于 %s 发布，很可能引发了异常事件。",
 	ThisContent: "该内容", ThisValue: "%s 的该取值", Failed: "客户端故障 %s / %s。",

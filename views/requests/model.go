@@ -42,6 +42,7 @@ type Request struct {
 	Sentence publish.Sentence
 	Problem  string
 	Changes  publish.Changes
+	Merged   Merged
 	// Reveals are the forms that the buttons of single secrets submit.
 	Reveals []components.Reveal
 	Status
@@ -100,4 +101,6 @@ type FileIntro struct {
 	Note string
 	// Origin is nil unless the change was promoted.
 	Origin *environments.Origin
+	// ToAll is nil unless the change replaces a running canary.
+	ToAll *ToAll
 }

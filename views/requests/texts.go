@@ -10,17 +10,18 @@ type Texts struct {
 	None, NoneText, NoneWaiting        string
 	Several, SomeWaiting               string // number
 	States                             States
+	Following                          FollowingTexts
 
-	Heading                 string // number
-	RequestedBy             string // user, time ago
-	KeysOf                  string // keys, data ID
-	WillCreate              string // data ID
-	Deletes, Creates, Edits string
-	Nothing, After, Clients string
-	Before                  string // revision
-	Canary                  string // clients
-	MoreLines, Unsure       string
-	StopsCanaries           string
+	Heading                      string // number
+	RequestedBy                  string // user, time ago
+	KeysOf                       string // keys, data ID
+	WillCreate                   string // data ID
+	Deletes, Creates, Edits      string
+	Nothing, After, Clients      string
+	Before                       string // revision
+	Canary                       string // clients
+	MoreLines, Unsure            string
+	StopsCanaries, RunningCanary string
 
 	ApproveAndPublish, ApproveAndDelete string
 	ApproveAndRollOut, ApproveAndCanary string
@@ -32,7 +33,6 @@ type Texts struct {
 	Withdraw, Cancel, Reschedule        string
 	PublishAt, TimeMissing              string
 	WasUpdated, ShowUpdate              string
-	FileChanged, FileConflicts          string // names
 	NeedsOther, NeedsWrite              string
 	Rollout, AllSteps                   string
 
@@ -82,6 +82,8 @@ var english = Texts{
 	MoreLines:     "Too many lines for one page. Select the name to show these changes.",
 	Unsure:        "The author entered secrets without reading the current ones, so all are marked as changed.",
 	StopsCanaries: "Also stops the canaries of this configuration.",
+	RunningCanary: "Running canary",
+	Following:     followingEnglish,
 
 	ApproveAndPublish: "Approve and publish", ApproveAndDelete: "Approve and delete",
 	ApproveAndRollOut: "Approve and start rollout", ApproveAndCanary: "Approve and start canary", ApproveFor: "Approve for %s",
@@ -92,12 +94,10 @@ var english = Texts{
 	Withdraw:     "Withdraw request", Cancel: "Cancel schedule", Reschedule: "Publish now or change the time",
 	PublishAt: "Publish at", TimeMissing: "Enter a date and time.",
 	WasUpdated: "This request was updated after you opened it.", ShowUpdate: "Show update",
-	FileChanged:   "Changed since this request: %s. The request needs an update before it can be approved or published.",
-	FileConflicts: "Conflicts with a newer version: %s",
-	NeedsOther:    "Another user must approve your request.",
-	NeedsWrite:    "Approving requires write permission for all these configurations.",
-	Rollout:       "The approval also covers widening this canary and publishing it to all clients, until it is stopped.",
-	AllSteps:      "The approval covers all steps of the rollout and the final publish.",
+	NeedsOther: "Another user must approve your request.",
+	NeedsWrite: "Approving requires write permission for all these configurations.",
+	Rollout:    "The approval also covers widening this canary and publishing it to all clients, until it is stopped.",
+	AllSteps:   "The approval covers all steps of the rollout and the final publish.",
 
 	ApprovedBy: "Approved by %s.", RejectedBy: "Rejected by %s.", Because: "Reason: %s",
 	RolloutAt:   "Starts its rollout on %s.",
@@ -138,6 +138,8 @@ var chinese = Texts{
 	MoreLines:     "内容过多，本页无法全部显示。点击配置名称查看这些变更。",
 	Unsure:        "提交人在无权读取现有敏感信息的情况下输入了新值，因此所有敏感信息均标记为已变更。",
 	StopsCanaries: "同时停止该配置的灰度发布。",
+	RunningCanary: "当前灰度版本",
+	Following:     followingChinese,
 
 	ApproveAndPublish: "批准并发布", ApproveAndDelete: "批准并删除",
 	ApproveAndRollOut: "批准并开始分批发布", ApproveAndCanary: "批准并开始灰度发布", ApproveFor: "批准，于 %s 发布",
@@ -148,12 +150,10 @@ var chinese = Texts{
 	Withdraw:     "撤回审批单", Cancel: "取消定时发布", Reschedule: "立即发布或修改时间",
 	PublishAt: "发布时间", TimeMissing: "请填写日期和时间。",
 	WasUpdated: "此审批单在页面打开后已更新。", ShowUpdate: "查看更新",
-	FileChanged:   "提交后已变更：%s。需先更新审批单，才能批准或发布。",
-	FileConflicts: "与更新的版本冲突：%s",
-	NeedsOther:    "您提交的审批单需要其他用户批准。",
-	NeedsWrite:    "批准需要所有相关配置的写权限。",
-	Rollout:       "在停止灰度之前，本次批准同时允许扩大灰度范围和全量发布。",
-	AllSteps:      "本次批准涵盖所有批次和最终的全量发布。",
+	NeedsOther: "您提交的审批单需要其他用户批准。",
+	NeedsWrite: "批准需要所有相关配置的写权限。",
+	Rollout:    "在停止灰度之前，本次批准同时允许扩大灰度范围和全量发布。",
+	AllSteps:   "本次批准涵盖所有批次和最终的全量发布。",
 
 	ApprovedBy: "由 %s 批准。", RejectedBy: "由 %s 驳回。", Because: "原因：%s",
 	RolloutAt:   "将于 %s 开始分批发布。",

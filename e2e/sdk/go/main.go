@@ -130,6 +130,7 @@ func checkConfigs() error {
 		{"publish, read, remove", k.publishReadRemove},
 		{"compare and set", k.cas},
 		{"three changes in a row and a removal are told", k.listens},
+		{"a schedule is merged with a later change", k.mergedSchedule},
 		{"unicode and a megabyte", k.contents},
 		{"types", k.types},
 		{"namespaces", k.namespaces},

@@ -7,8 +7,8 @@ type ApprovalBody struct {
 	Comment    string `json:"comment" doc:"reason for the changes"`
 	Author     string `json:"author"`
 	CreatedMs  int64  `json:"createdMs"`
-	Status     string `json:"status" enum:"open,approved,scheduled,published,rejected,withdrawn,stale,failed,rolledBack" doc:"stale: a configuration changed after the request was made; update it, unless it is closed. published: its rollout may still run, see progress"`
-	Updates    uint64 `json:"updates,omitempty" doc:"how often the request was merged with newer versions"`
+	Status     string `json:"status" enum:"open,approved,scheduled,published,rejected,withdrawn,stale,failed,rolledBack" doc:"stale: a configuration has changed in a way that is not merged automatically; update it, unless it is closed. published: its rollout may still run, see progress"`
+	Updates    uint64 `json:"updates,omitempty" doc:"how often the request was edited or updated"`
 	PublishMs  int64  `json:"publishMs" doc:"when the changes are published, 0 for no fixed time"`
 	Emergency  bool   `json:"emergency" doc:"whether the changes are published without the required approval or rollout"`
 	Reviewer   string `json:"reviewer" doc:"user who approved or rejected the request"`
@@ -38,7 +38,7 @@ type RequestChange struct {
 	Size     int64  `json:"size" doc:"size of that content in bytes"`
 
 	Old *RequestSide `json:"old,omitempty" doc:"with contents=true: what the change replaces"`
-	New *RequestSide `json:"new,omitempty" doc:"with contents=true: the result"`
+	New *RequestSide `json:"new,omitempty" doc:"with contents=true: the result, merged with later changes of other keys"`
 
 	Origin *Origin `json:"origin,omitempty" doc:"with contents=true: the version in another stage from which it is promoted"`
 }

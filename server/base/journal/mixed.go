@@ -37,6 +37,7 @@ var laterFields = additions{
 	"nacre.review.Adopt":                     {feature: "restores of requests"},
 	"nacre.review.Open.follows":              {isRecord: true},
 	"nacre.review.Act.dismisses":             {feature: "dismissals of schedules"},
+	"nacre.review.Act.if_updates":            {feature: "conditions on the edits of requests"},
 	"nacre.auth.Admit.record":                {isRecord: true},
 	"nacre.apitoken.Create.created_by":       {isRecord: true},
 }

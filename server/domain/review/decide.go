@@ -221,6 +221,9 @@ func (r *Request) after(m *reviewpb.Act) (*Request, *fault.Error) {
 	if r == nil {
 		return nil, fault.New(fault.NotFound, "request %d not found", m.Id)
 	}
+	if m.IfUpdates != nil && *m.IfUpdates != r.Updates {
+		return nil, r.updatedFault()
+	}
 	user := m.Actor.GetUser()
 	next := *r
 	set := func(status Status, from ...Status) *fault.Error {

@@ -36,6 +36,7 @@ func (s *State) ExecuteGuard(cmd journal.Command, guarded journal.Outcome) (jour
 // advances the revision that r records instead.
 func (s *Service) Guard(by Actor, r *Request, a Action) journal.GuardMessage {
 	a.Name = ActPublished
+	a.Updates, a.IfUpdates = r.Updates, true // an edit that comes first must not be lost
 	m := s.actCommand(by, r.ID, a)
 	m.Canary = a.Canary
 	m.Continues = r.Status == Published

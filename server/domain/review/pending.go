@@ -45,10 +45,15 @@ func (s *State) Pending(k resource.ConfigKey) []*Request {
 	return s.pending.byKey[k]
 }
 
-// BlockedNotice returns the text of the last ActBlocked, or "" if a user has acted on the request since.
+// IsNotice reports whether a step is the server's comment on why a request can't be published. Only a schedule can get ActBlocked.
+func IsNotice(action, user string) bool {
+	return action == ActBlocked || action == ActComment && user == ""
+}
+
+// BlockedNotice returns the server's last comment on why the request can't be published, or "" if a user has acted on the request since.
 func (r *Request) BlockedNotice() string {
 	for _, step := range slices.Backward(r.Steps) {
-		if step.Action == ActBlocked {
+		if IsNotice(step.Action, step.User) && step.Comment > 0 {
 			return r.Comments[step.Comment-1].Text
 		}
 		if step.Action != ActComment {

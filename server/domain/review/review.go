@@ -38,7 +38,7 @@ const (
 	Published Status = "published"
 	Rejected  Status = "rejected"
 	Withdrawn Status = "withdrawn"
-	// Stale means that a configuration had changed when the request was due, or in a way that can't be merged.
+	// Stale means that the request still needed an update when it was due, or that another program changed its base in the database.
 	Stale Status = "stale"
 	// Failed means that the server refused to publish the request.
 	Failed Status = "failed"
@@ -64,7 +64,7 @@ type Request struct {
 	CreatedMs int64  `json:"createdMs"`
 	Status    Status `json:"status"`
 	Items     []Item `json:"items"`
-	// Updates counts how often the changes were merged with newer versions.
+	// Updates counts how often the stored changes were replaced.
 	Updates uint32 `json:"updates,omitzero"`
 	// PublishMs is when to publish the changes, 0 for no fixed time.
 	PublishMs int64 `json:"publishMs,omitzero"`

@@ -242,11 +242,16 @@ func (s *Service) Act(ctx context.Context, by Actor, id uint64, a Action) (*Requ
 }
 
 func (s *Service) actCommand(by Actor, id uint64, a Action) *reviewpb.Act {
-	return &reviewpb.Act{
+	m := &reviewpb.Act{
 		Id: id, Action: a.Name, Text: a.Text, Item: int32(a.Item), Side: a.Side, Line: int32(a.Line), PublishMs: a.PublishMs, Set: a.Set, //nolint:gosec // Act checks them
 		Actor: by.pb(), AtMs: clock.Millis(s.clock), Numbered: true, Updates: a.Updates,
 		Unschedule: a.Unschedule,
 	}
+	// Nodes of the previous release can't check this. While one is a member, only the caller's own comparison applies.
+	if a.IfUpdates && journal.CanUse(s.journal, "nacre.review.Act.if_updates") {
+		m.IfUpdates = &a.Updates
+	}
+	return m
 }
 
 // CheckPolicy returns an Invalid fault if a namespace can't have a policy.

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/review"
@@ -151,11 +153,22 @@ func (d Describer) configItem(e *Event, k config.Key) notify.Item {
 	x.Emergency = e.Emergency
 	if e.Kind != feed.RequestFailed { // not the fault of the user who tried to publish it
 		x.User = e.User
+	} else if r := d.Request(e.Request); r != nil && r.PublishMs != 0 && r.Status.IsClosed() {
+		x.Comment = withScheduledTime(r, e.Text)
 	}
 	if e.Kind == feed.ConfigRemoved || !d.Exists(k) {
 		x.Owner = cmp.Or(e.Owner, x.Owner)
 	}
 	return x
+}
+
+// withScheduledTime returns the reason why a schedule isn't published, in a text that names its time.
+func withScheduledTime(r *review.Request, reason string) string {
+	at := clock.Readable(r.PublishMs)
+	if strings.Contains(reason, at) {
+		return reason
+	}
+	return strings.TrimSuffix(fmt.Sprintf("The change that %s scheduled for %s was not published: %s", r.Author, at, reason), ": ")
 }
 
 // adviceFor returns what a person should do after the event of a rollout, "" for nothing.

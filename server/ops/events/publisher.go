@@ -86,6 +86,9 @@ func OfRequest(c review.Event) feed.Event {
 	if c.Action == review.ActOpen && r.Direct { // needs no approval
 		kind = feed.RequestScheduled
 	}
+	if review.IsNotice(c.Action, c.User) {
+		kind = feed.RequestFailed
+	}
 	if c.Action == review.ActFailed { // the reason can quote the content
 		c.Text = ""
 	}

@@ -111,6 +111,7 @@ func (a requestsAPI) getRequest(c *fiber.Ctx, in *getRequestIn) (*apitypes.Appro
 	list, err := a.Ops.Requests.Proposals(c.UserContext(), a.Caller(c), in.ID, 0, in.Reveal)
 	for i, p := range list {
 		out.Changes[i].Old, out.Changes[i].New = sideOf(p.Old, &p.Before, p.OldRule), sideOf(p.New, &p.After, p.Rule)
+		out.Changes[i].Revision = p.Base
 		out.Changes[i].New.Rollout = (*apitypes.RolloutPlan)(p.Rollout)
 		out.Changes[i].Origin, err = a.describeOrigin(c, p.Origin)
 		if err != nil {
@@ -151,6 +152,7 @@ type openRequestIn struct {
 	PublishMs int64                `query:"publishMs" doc:"when to publish the changes once they are approved, in ms since 1970 (default: no fixed time)" example:"1720000000000"`
 	Direct    bool                 `query:"direct" doc:"publish at publishMs without an approval; needs the permission to publish the changes now"`
 	Reuse     bool                 `query:"reuse" doc:"expect that the request may exist already, and get no warning if it does"`
+	Merge     bool                 `query:"merge" doc:"check ifMd5 and ifRevision only now, and merge later changes of other keys, as without a condition"`
 	Apply     string               `query:"apply" enum:"guard,overwrite" doc:"the changes are the files of a folder, as for changeConfigs"`
 	Body      apitypes.ChangesBody `body:"true"`
 }
@@ -164,6 +166,11 @@ func (a requestsAPI) openRequest(c *fiber.Ctx, in *openRequestIn) (*apitypes.App
 	}
 	if in.Apply != "" {
 		markApplied(changes, in.Apply)
+	}
+	for i := range changes {
+		ch := &changes[i]
+		isBase := in.Merge || in.Apply != ""
+		ch.Conditional = !isBase && (ch.IfMatch != "" || ch.IfRevision != 0)
 	}
 	r, err := a.Ops.Requests.Open(c.UserContext(), a.Caller(c), ops.NewRequest{
 		Namespace: ns, Title: in.Comment, PublishMs: in.PublishMs, Direct: in.Direct, Changes: changes,
@@ -181,7 +188,7 @@ func (a requestsAPI) openRequest(c *fiber.Ctx, in *openRequestIn) (*apitypes.App
 
 type actIn struct {
 	requestIn
-	Action    string `query:"action" required:"true" enum:"approve,reject,withdraw,publish,schedule,cancel,comment,update" doc:"cancel: the schedule, not the approval; update: merge the current versions and clear the approval"`
+	Action    string `query:"action" required:"true" enum:"approve,reject,withdraw,publish,schedule,cancel,comment,update" doc:"cancel: the schedule, not the approval; update: merge the current versions into a stale request, and clear the approval"`
 	Updates   int64  `query:"updates" empty:"allowed" min:"0" max:"1000000" doc:"the field updates of the request as it was reviewed; approve needs it if the request was updated"`
 	Text      string `query:"text" empty:"allowed" doc:"comment or reason, up to 2000 characters" example:"looks good"`
 	PublishMs int64  `query:"publishMs" doc:"schedule: when to publish, in ms since 1970" example:"1720000000000"`
@@ -254,7 +261,7 @@ func (a requestsAPI) operations() []endpoint {
 		}, a.getRequest),
 		jsonEndpoint(openapi.Operation{
 			ID: "actOnRequest", Method: http.MethodPost, Path: "/requests/{id}", Summary: "Approve, reject, publish, schedule, update, withdraw or comment on a request.",
-			Text: "409 means that the state of the request doesn't allow the action, or that a configuration has changed since. " +
+			Text: "409 means that the state of the request doesn't allow the action, or that the request is stale. " +
 				"Authors can't approve their own requests. An action whose goal is reached already succeeds. Only schedule takes publishMs.",
 			Faults: []int{http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusServiceUnavailable}, Example: example,
 		}, a.act),

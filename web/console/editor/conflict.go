@@ -73,7 +73,7 @@ func (v *view) readProposal(wk *form) error {
 	}
 	list, err := v.Ops.Requests.Proposals(v.Ctx.UserContext(), v.Caller(), r.ID, i, false)
 	if err == nil {
-		wk.base, wk.Attributes, wk.content, wk.request = r.Items[i].Base, list[0].After, list[0].New, r.ID
+		wk.base, wk.Attributes, wk.content, wk.request = list[0].Base, list[0].After, list[0].New, r.ID
 	}
 	return err
 }

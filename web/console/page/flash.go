@@ -79,7 +79,7 @@ func (r *Request) Translate(d ops.Disturbance) string {
 	case ops.NeedsRestart:
 		return i18n.Fill(w.RestartNeeded, d.Key.DataID, r.HostsOf(d), d.KeyList())
 	}
-	return d.String()
+	return r.InZone(d.String())
 }
 
 // HostsOf lists the hosts that a side effect of a change reaches, and names the nodes whose clients are unknown.

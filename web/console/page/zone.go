@@ -63,6 +63,9 @@ func (f *Format) Appointment(ms int64) string {
 	return at.Format(layout) + " " + offsetName(offset)
 }
 
+// InZone shows the times in a text of the server in the viewer's zone.
+func (f *Format) InZone(text string) string { return clock.ReplaceTimes(text, f.Appointment) }
+
 // ParseTime reads a time that the viewer typed, in the viewer's zone, and returns it in ms since 1970. clock.ParsePast lists
 // the forms. A time that occurs twice means its first occurrence, because the pages show it with its offset.
 func (f *Format) ParseTime(text string) (ms int64, ok bool) {

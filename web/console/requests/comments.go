@@ -11,7 +11,7 @@ import (
 )
 
 // addLineComments adds the comments on the lines of a configuration, and the links to comment on each line.
-func (s *shown) addLineComments(d *components.Diff, number int) {
+func (s *shown) addLineComments(d *components.Diff, number int, lines storedLines) {
 	d.CommentLabel, d.CommentText = s.w.CommentOnLine, s.w.Comment
 	open, address := s.Ctx.Query("at"), s.address(s.r)
 	if s.IsWrite() { // a comment was refused: show its form again
@@ -23,12 +23,16 @@ func (s *shown) addLineComments(d *components.Diff, number int) {
 			row := &rows[j]
 			old, _ := strconv.Atoi(row.LeftNo)
 			line, _ := strconv.Atoi(row.RightNo)
+			old, line = lines.old(old), lines.new(line)
 			side := review.SideNew
 			switch row.Op {
 			case "del":
 				side, line = review.SideOld, old
 			case "pair":
 				row.Comments = s.comments(number, review.SideOld, old)
+			}
+			if line == 0 { // it comes from another change
+				continue
 			}
 			row.Comments = append(row.Comments, s.comments(number, side, line)...)
 			at := fmt.Sprintf("%d-%s-%d", number, side, line)
@@ -45,6 +49,9 @@ func (s *shown) comments(item int, side string, line int) (list []components.Com
 	for _, c := range s.r.Comments {
 		if c.Item == item && c.Side == side && c.Line == line {
 			user := cmp.Or(c.User, publish.ProgressTextsIn(s.Words).Server)
+			if c.User == "" {
+				c.Text = s.InZone(c.Text)
+			}
 			list = append(list, components.Comment{User: user, Text: c.Text, Time: s.Moment(c.AtMs)})
 		}
 	}

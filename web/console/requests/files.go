@@ -139,13 +139,16 @@ func (s *shown) addIntro(f *publish.File, i int, p *ops.Proposal) (err error) {
 	} else if p.StopsCanaries && it != nil && len(it.Grays) > 0 {
 		intro.Note = s.w.StopsCanaries
 	}
+	if p.OfCanary != nil {
+		intro.ToAll = s.compareWithPublished(i, p)
+	}
 	intro.Origin, err = stageview.Origin(s.Request, p.Origin)
 	f.Intro = views.IntroView(intro)
 	return err
 }
 
-// file shows the change to one configuration. It compares with the version that the request is based on, even if
-// the configuration has changed since. The diff starts at line `from`. If it is too long for one page, `next` is
+// file shows the change to one configuration. It compares with the version or the canary that the request replaces; see
+// ops.Proposal. The diff starts at line `from`. If it is too long for one page, `next` is
 // the line where it continues, otherwise 0.
 func (s *shown) file(i int, p *ops.Proposal, from int) (f publish.File, next int) {
 	w, item := s.w, &s.r.Items[i]
@@ -156,9 +159,12 @@ func (s *shown) file(i int, p *ops.Proposal, from int) (f publish.File, next int
 	}
 	before, after := textview.Side{Name: w.Nothing, Content: p.Old}, textview.Side{Name: w.After, Content: p.New}
 	typ := textview.TypeOf(p.Type, k, p.New)
-	if item.Base != 0 {
-		before.Name = i18n.Fill(w.Before, page.RevisionName(item.Base))
-	} else {
+	switch {
+	case p.OfCanary != nil:
+		before, after.Content = textview.Side{Name: w.RunningCanary, Content: p.OfCanary.Old}, p.OfCanary.New
+	case p.Base != 0:
+		before.Name = i18n.Fill(w.Before, page.RevisionName(p.Base))
+	default:
 		f.State = components.State{Kind: "good", Text: w.Creates}
 	}
 	if item.Remove {
@@ -175,7 +181,7 @@ func (s *shown) file(i int, p *ops.Proposal, from int) (f publish.File, next int
 		Parsed: parsed,
 	})
 	f.Keys, f.Diff = d.Keys, d.Diff
-	s.addLineComments(&f.Diff, i+1)
+	s.addLineComments(&f.Diff, i+1, storedLinesOf(p, before.Content, after.Content))
 	s.offerReveal(&f, i, p)
 	if s.r.Status == review.Open {
 		f.Overlaps = configview.Overlaps(s.Request, s.overlapFinder(), k, parsed.Of(format.Type(typ), p.Old), parsed.Of(format.Type(typ), p.New))

@@ -2,10 +2,8 @@ package requests
 
 import (
 	"net/url"
-	"strings"
 	"time"
 
-	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
@@ -51,7 +49,7 @@ func (s *shown) addNotes() {
 	case r.Status.IsClosed():
 	case s.hasPassed():
 		note(w.TimePassed, s.Appointment(r.PublishMs))
-	case s.isBlocked():
+	case s.isBlocked(), s.isOvertaken():
 		note(w.PlannedFor, s.Appointment(r.PublishMs))
 	case r.Status == review.Scheduled && s.first.Rollout != nil:
 		note(w.RolloutAt, s.Appointment(r.PublishMs))
@@ -74,11 +72,10 @@ func (s *shown) addChecks() {
 	if b.Invalid != nil {
 		check("bad", s.ErrorText(b.Invalid))
 	}
-	if b.Conflicts != nil {
-		check("warn", i18n.Fill(s.w.FileConflicts, namesOf(b.Conflicts)))
-	} else if b.Changed != nil {
-		check("warn", i18n.Fill(s.w.FileChanged, namesOf(b.Changed)))
+	if s.isStale() {
+		check("warn", s.whyStale())
 	}
+	s.addMerged()
 }
 
 // addOutcome shows what became of a published request, and of each of its files unless it has many.
@@ -114,12 +111,4 @@ func (s *shown) addOutcome() error {
 		m.Outcomes = append(m.Outcomes, views.FileOutcome{Name: k.DataID, Href: page.ConfigURL(k, page.TabClients), Outcome: models[i]})
 	}
 	return nil
-}
-
-func namesOf(keys []config.Key) string {
-	names := make([]string, len(keys))
-	for i, k := range keys {
-		names[i] = k.DataID
-	}
-	return strings.Join(names, ", ")
 }

@@ -9,9 +9,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 	"unicode"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/excerpt"
 	"github.com/nacre-server/nacre/server/domain/notify"
 )
@@ -394,7 +394,7 @@ func (w *language) time(form string, ms int64) string {
 	if ms == 0 {
 		return ""
 	}
-	return fmt.Sprintf(form, time.UnixMilli(ms).UTC().Format("2006-01-02 15:04 UTC"))
+	return fmt.Sprintf(form, clock.Readable(ms))
 }
 
 func (w *language) duration(ms int64) string {

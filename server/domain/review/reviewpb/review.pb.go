@@ -381,14 +381,15 @@ type Act struct {
 	Set           string                 `protobuf:"bytes,8,opt,name=set,proto3" json:"set,omitempty"`                               // published: ID of the change set
 	Actor         *Actor                 `protobuf:"bytes,9,opt,name=actor,proto3" json:"actor,omitempty"`
 	AtMs          int64                  `protobuf:"varint,10,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
-	Canary        string                 `protobuf:"bytes,11,opt,name=canary,proto3" json:"canary,omitempty"`                            // published, as a guard: name of the canary that the command publishes or promotes
-	Continues     bool                   `protobuf:"varint,12,opt,name=continues,proto3" json:"continues,omitempty"`                     // the request has already published a canary
-	IfRevision    uint64                 `protobuf:"varint,13,opt,name=if_revision,json=ifRevision,proto3" json:"if_revision,omitempty"` // continues: the revision that the request has recorded for it
-	Updates       uint32                 `protobuf:"varint,14,opt,name=updates,proto3" json:"updates,omitempty"`                         // approve: how often the request had been updated when the reviewer saw it
-	Numbered      bool                   `protobuf:"varint,15,opt,name=numbered,proto3" json:"numbered,omitempty"`                       // the action gets a step
-	Unschedule    bool                   `protobuf:"varint,16,opt,name=unschedule,proto3" json:"unschedule,omitempty"`                   // approve: the scheduled time has passed, and is dropped
-	Dismisses     bool                   `protobuf:"varint,20,opt,name=dismisses,proto3" json:"dismisses,omitempty"`                     // set for the action dismiss, which nodes of the previous release don't know
-	Blocked       bool                   `protobuf:"varint,17,opt,name=blocked,proto3" json:"blocked,omitempty"`                         // has no effect; logged commands set it for the action blocked
+	Canary        string                 `protobuf:"bytes,11,opt,name=canary,proto3" json:"canary,omitempty"`                               // published, as a guard: name of the canary that the command publishes or promotes
+	Continues     bool                   `protobuf:"varint,12,opt,name=continues,proto3" json:"continues,omitempty"`                        // the request has already published a canary
+	IfRevision    uint64                 `protobuf:"varint,13,opt,name=if_revision,json=ifRevision,proto3" json:"if_revision,omitempty"`    // continues: the revision that the request has recorded for it
+	Updates       uint32                 `protobuf:"varint,14,opt,name=updates,proto3" json:"updates,omitempty"`                            // approve: how often the request had been updated when the reviewer saw it
+	Numbered      bool                   `protobuf:"varint,15,opt,name=numbered,proto3" json:"numbered,omitempty"`                          // the action gets a step
+	Unschedule    bool                   `protobuf:"varint,16,opt,name=unschedule,proto3" json:"unschedule,omitempty"`                      // approve: the scheduled time has passed, and is dropped
+	Dismisses     bool                   `protobuf:"varint,20,opt,name=dismisses,proto3" json:"dismisses,omitempty"`                        // set for the action dismiss, which nodes of the previous release don't know
+	Blocked       bool                   `protobuf:"varint,17,opt,name=blocked,proto3" json:"blocked,omitempty"`                            // has no effect; logged commands set it for the action blocked
+	IfUpdates     *uint32                `protobuf:"varint,30,opt,name=if_updates,json=ifUpdates,proto3,oneof" json:"if_updates,omitempty"` // the action fails unless the request was updated this often
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -547,6 +548,13 @@ func (x *Act) GetBlocked() bool {
 		return x.Blocked
 	}
 	return false
+}
+
+func (x *Act) GetIfUpdates() uint32 {
+	if x != nil && x.IfUpdates != nil {
+		return *x.IfUpdates
+	}
+	return 0
 }
 
 // Update replaces the changes of a request with ones that are based on newer versions, and clears its approval.
@@ -1008,7 +1016,7 @@ const file_server_domain_review_reviewpb_review_proto_rawDesc = "" +
 	" \x01(\x03R\x04atMs\x12\x18\n" +
 	"\afollows\x18\x14 \x01(\x04R\afollows\x12\x13\n" +
 	"\x05if_id\x18\v \x01(\x04R\x04ifId\x12\x1a\n" +
-	"\bnumbered\x18\x0f \x01(\bR\bnumbered\"\xd3\x03\n" +
+	"\bnumbered\x18\x0f \x01(\bR\bnumbered\"\x86\x04\n" +
 	"\x03Act\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x16\n" +
 	"\x06action\x18\x02 \x01(\tR\x06action\x12\x12\n" +
@@ -1032,7 +1040,10 @@ const file_server_domain_review_reviewpb_review_proto_rawDesc = "" +
 	"unschedule\x18\x10 \x01(\bR\n" +
 	"unschedule\x12\x1c\n" +
 	"\tdismisses\x18\x14 \x01(\bR\tdismisses\x12\x18\n" +
-	"\ablocked\x18\x11 \x01(\bR\ablocked\"\xf3\x01\n" +
+	"\ablocked\x18\x11 \x01(\bR\ablocked\x12\"\n" +
+	"\n" +
+	"if_updates\x18\x1e \x01(\rH\x00R\tifUpdates\x88\x01\x01B\r\n" +
+	"\v_if_updates\"\xf3\x01\n" +
 	"\x06Update\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05items\x18\x02 \x03(\v2\x12.nacre.review.ItemR\x05items\x12\x18\n" +
@@ -1115,6 +1126,7 @@ func file_server_domain_review_reviewpb_review_proto_init() {
 	if File_server_domain_review_reviewpb_review_proto != nil {
 		return
 	}
+	file_server_domain_review_reviewpb_review_proto_msgTypes[4].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

@@ -331,6 +331,9 @@ func (b builder) step(x *ops.ActivityRow) views.Row {
 		Links: []views.Link{{Href: page.RequestURL(s.Request), Text: b.w.ViewRequest}},
 	}
 	r.Text = cmp.Or(r.Text, audit.TextsIn(b.Words).ActionNames.Of("request."+s.Action))
+	if review.IsNotice(s.Action, s.User) {
+		r.Comment = b.InZone(s.Text)
+	}
 	switch {
 	case s.RolledBack:
 		setState(&r, components.State{Kind: "past", Text: outcome.TextsIn(b.Words).RolledBack})

@@ -53,7 +53,13 @@ func disturbance(r *page.Request, d ops.Disturbance) string {
 		subject += i18n.Fill(w.Author, d.User)
 	}
 	if d.Kind == ops.OfSchedule {
-		return i18n.Fill(w.Blocked, d.Key.DataID, subject, r.Moment(d.PublishMs).Local)
+		text := w.Blocked
+		if d.Effect == ops.Precedes {
+			text = w.Precedes
+		} else if d.EitherWay {
+			text = w.EitherWay
+		}
+		return i18n.Fill(text, d.Key.DataID, subject, r.Appointment(d.PublishMs))
 	}
 	effects := map[ops.Effect]string{
 		ops.Merged: w.Merged, ops.Bypassed: w.Bypassed, ops.Paused: w.Paused, ops.Stopped: w.Stopped, ops.Replaced: w.Replaced, ops.Stale: w.Stale,
