@@ -44,7 +44,7 @@ import (
 // TestEveryCommandKindIsAuditedOrExempt fails if a new kind of command isn't recorded in the audit log,
 // unless it is listed as exempt.
 func TestEveryCommandKindIsAuditedOrExempt(t *testing.T) {
-	nobodys := []journal.Kind{config.KindTrimHistory, config.KindSeal, rootkey.KindCreate, rootkey.KindProgress, auth.KindExtend, auth.KindSweep, auth.KindMarkPassword, naming.KindSweep, lock.KindAcquire, lock.KindRenew, lock.KindEnter, lock.KindExtend, lock.KindLeave, notify.KindRecord, lock.KindExpire, apitoken.KindRecordUse, twofactor.KindUseCode, twofactor.KindSeal, review.KindSweep, review.KindSeal, review.KindReserve, timeline.KindRecord, bridge.KindPut}
+	nobodys := []journal.Kind{config.KindTrimHistory, config.KindSeal, rootkey.KindCreate, rootkey.KindProgress, auth.KindExtend, auth.KindSweep, auth.KindMarkPassword, naming.KindSweep, lock.KindAcquire, lock.KindRenew, lock.KindEnter, lock.KindExtend, lock.KindLeave, notify.KindRecord, lock.KindExpire, apitoken.KindRecordUse, twofactor.KindUseCode, twofactor.KindSeal, review.KindSweep, review.KindSeal, review.KindReserve, timeline.KindRecord, timeline.KindRecordReads, bridge.KindPut}
 	bodies := map[journal.Kind]proto.Message{ // audited per item, so each needs at least one item
 		config.KindPublishMany: &configpb.PublishMany{Items: []*configpb.Publish{{}}}, config.KindRemoveMany: &configpb.RemoveMany{Items: []*configpb.Remove{{}}},
 		apitoken.KindRevoke:   &apitokenpb.Revoke{Tokens: []*apitokenpb.Revoke_Token{{}}},

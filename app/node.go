@@ -10,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/ops/diagnosis"
 	"github.com/nacre-server/nacre/server/ops/outage"
+	"github.com/nacre-server/nacre/server/ops/readers"
 )
 
 // node decides what this server may serve, and asks the other nodes about their state. readiness.go has the decision.
@@ -23,6 +24,7 @@ type node struct {
 	sender       *send.Sender
 	outages      *outage.Monitor
 	diagnosis    *diagnosis.Tracker
+	reads        *readers.Log
 	nodes        *clusterquery.Nodes
 }
 
@@ -30,6 +32,7 @@ type node struct {
 // they don't call before the server runs.
 func newNode(s *store, later *callbacks) *node {
 	n := &node{store: s, backupFolder: backup.NewFolder(s.settings.BackupFolder()), sender: newSender(s), diagnosis: diagnosis.New(s.clock)}
+	n.reads = readers.NewLog(s.clock)
 	n.life.unchanged = s.folder.LastReady() == releaseOf(s.settings)
 	n.backupFolder.Clock = s.clock
 	n.emptyGuard = newEmptyGuard(n, n.backupFolder)
@@ -44,7 +47,7 @@ func newClusterQueries(n *node, later *callbacks) *clusterquery.Nodes {
 		Ledger: n.ledger, Naming: n.naming, Feed: n.feed, Auth: n.users, Clock: n.clock, Log: n.log,
 		Revision: n.configs.Revision, Sums: n.sums, OnOutvoted: n.markOutvoted, ReconnectWait: n.reconnectWait,
 		MasterKeys: n.masterIDs, RootKeys: n.rootKeys, Audit: n.audit.log, Apps: n.rolloutChecks, Users: n.timeline.Users,
-		Diagnosis: n.diagnosis, Callers: n.callers, HistoryFile: filepath.Join(n.settings.DataDir, peerSeriesFile),
+		Diagnosis: n.diagnosis, Reads: n.reads, Callers: n.callers, HistoryFile: filepath.Join(n.settings.DataDir, peerSeriesFile),
 		Skew: n.settings.RebalanceSkew, StallThreshold: n.tuning.Timeouts.Stall,
 		Node: later.nodeState, Check: later.checkNode, Series: later.readSeries, Load: later.load, Report: later.supportFiles,
 		KeepClients: later.LimitClients,

@@ -36,7 +36,7 @@ func newOperations(n *node, later *callbacks) *operations {
 		Naming: n.naming, Locks: n.locks, Nodes: n.nodes,
 		Notify: n.notify, Feed: n.feed, FeedPast: n.feedPast, Timeline: n.timeline,
 		Connections: later, Members: n.membership(), SetLogLevel: n.setLogLevel, UnstoredDown: n.unstoredDown,
-		Backups: backups, Encryption: encryption, Check: n.checkStates, Diagnosis: n.diagnosis,
+		Backups: backups, Encryption: encryption, Check: n.checkStates, Diagnosis: n.diagnosis, Reads: n.reads,
 		Clock: n.clock, Log: n.log, Strong: n.confirmer.Strong, Doubt: n.emptyGuard.Doubt, IsCutOff: n.isCutOff,
 		MinTimeout: n.tuning.Timeouts.Part,
 	}

@@ -163,6 +163,7 @@ func (s *Server) serve(ctx context.Context, serving chan<- struct{}) error {
 		err = nil
 	}
 	s.feed.Append(feed.Event{Kind: feed.ServerState, Node: s.nodeName(), Text: "stopping"})
+	s.storeLastReads(context.WithoutCancel(ctx))
 	if shutdownErr := s.shutdown(context.WithoutCancel(ctx)); shutdownErr != nil {
 		s.log.Warn("shutdown timed out with requests in flight", "error", shutdownErr)
 	}

@@ -57,6 +57,7 @@ func (s *Server) tasks(serving <-chan struct{}) []task {
 		// Configurations
 		{"secrets", always, s.configs.Secrets.Run},
 		{"deliveries", always, s.ledger.Run},
+		{"readers", onceReady, s.ReadRecorder().Run},
 		{"search index", onceReady, s.search.Run},
 		{"stage comparisons", onceReady, func(ctx context.Context) error { return s.promotions.Run(ctx, s.ops.System()) }},
 		{"fresh reads", always, s.confirmer.Run},

@@ -30,6 +30,7 @@ import (
 	"github.com/nacre-server/nacre/server/features/promote"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/incidents"
+	"github.com/nacre-server/nacre/server/ops/readers"
 	"github.com/nacre-server/nacre/server/storage/dbtest"
 	"github.com/nacre-server/nacre/server/storage/sqlitetest"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
@@ -244,6 +245,9 @@ func (s *Server) Notify() *notify.Service { return s.srv.Notify() }
 
 // Recorder returns a recorder of the timeline for the test to drive. The server's own one stores nothing.
 func (s *Server) Recorder() *incidents.Recorder { return s.srv.Recorder() }
+
+// ReadRecorder returns the recorder of readers. A test server stores reads only when a test calls it.
+func (s *Server) ReadRecorder() *readers.Recorder { return s.srv.ReadRecorder() }
 
 // Drafts returns the server's draft service, for tests that bypass the APIs.
 func (s *Server) Drafts() *draft.Service { return s.srv.Drafts() }

@@ -35,6 +35,7 @@ func (c *GetCmd) Run(env *command.Env, server *client.Client) error {
 	if err != nil {
 		return err
 	}
+	server = server.AsReader()
 	if c.Path != nil {
 		return c.printKey(env, server, k)
 	}

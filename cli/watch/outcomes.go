@@ -173,7 +173,10 @@ func describeOutcome(x *apitypes.Outcome) string {
 	add(x.Stage != "published", "%s", stage)
 	add(isCurrent && x.Incomplete, "delivery unknown")
 	add(isCurrent && len(x.Unreached) > 0, "no response from %s", apitypes.NamesOf(x.Unreached))
-	add(isCurrent && !x.Incomplete && x.Clients == 0, "no clients")
+	add(isCurrent && !x.Incomplete && x.Clients+len(x.Readers) == 0, "no clients")
+	for _, name := range x.Readers {
+		add(isCurrent, "%s reads it without subscribing", cmp.Or(name, "an unnamed client"))
+	}
 	add(isCurrent && !x.Incomplete && x.Clients > 0, "%d of %d received", x.Received, x.Clients)
 	add(x.Lost > 0, "%d lost", x.Lost)
 	health := cmp.Or(words[x.Health], x.Health)

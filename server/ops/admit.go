@@ -28,6 +28,8 @@ type authority struct {
 	rollout *rollout.Record
 	// newFiles saves a plan from reading the history of each file that it creates. It may be nil.
 	newFiles *newFiles
+	// reads has the readers of each namespace in which a file is deleted, so that the nodes are asked once.
+	reads map[string]*readRecord
 }
 
 func byRequest(r *review.Request) authority { return authority{mode: modeRequest, request: r} }

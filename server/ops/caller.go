@@ -61,6 +61,8 @@ type Origin struct {
 	// App is the application that the client names, "" for none. SDK means that the client is an SDK.
 	App string
 	SDK bool
+	// Connection is the ID of the client's gRPC connection, "" over HTTP.
+	Connection string
 	// OtherHost means that "auth: off" doesn't cover the request's host name, so it is treated as if authentication were on.
 	OtherHost bool
 	// OptionalLogin means that the request would have been served without its login. The user then has the rights of an

@@ -77,7 +77,7 @@ func (by *authority) author() journal.Actor {
 func (o Configs) commit(ctx context.Context, a *admitted) error {
 	for i := range a.changes {
 		ch := &a.changes[i]
-		ch.disturbs = append(o.disturbances(ctx, &a.by, ch), o.keptValues(ctx, &a.by, ch)...)
+		ch.disturbs = slices.Concat(o.disturbances(ctx, &a.by, ch), o.keptValues(ctx, &a.by, ch), o.missedByReaders(ctx, &a.by, ch))
 		ch.Note.Comment = cmp.Or(ch.Note.Comment, ch.Summary)
 		if ch.approval != nil {
 			ch.Note.Request = ch.approval.ID

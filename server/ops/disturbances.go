@@ -49,6 +49,8 @@ type Disturbance struct {
 	Addresses []string
 	// Missing are the nodes that did not respond. Their clients may be affected too, but are neither counted nor listed.
 	Missing []clusterquery.MissingNode
+	// Readers is set for OfReaders.
+	Readers []Reader
 }
 
 // DisturbedKind is a kind of change in progress.
@@ -66,6 +68,8 @@ const (
 	OfIncident DisturbedKind = "incident"
 	// OfClients means that a change removes keys that running Java clients have already loaded. The effect is Kept or NeedsRestart.
 	OfClients DisturbedKind = "clients"
+	// OfReaders means that a change deletes a file that applications have read in the last 30 days. Its effect is Missed.
+	OfReaders DisturbedKind = "readers"
 )
 
 // Effect is what happens to a change in progress.
@@ -81,6 +85,7 @@ const (
 	Stale    Effect = "stale"    // it must be updated before it can be published
 	Repeated Effect = "repeated" // the change has the same content
 	Kept     Effect = "kept"     // running clients may keep the values of the removed keys
+	Missed   Effect = "missed"   // its readers won't find the file
 	// Precedes means that a schedule is published before the request that is being checked, and makes that request stale.
 	Precedes Effect = "precedes"
 	// Restarted is reported instead of Paused if the rollout also returns to its first step.
@@ -108,6 +113,8 @@ func (d Disturbance) String() string {
 	switch {
 	case d.Kind == OfClients:
 		return d.whatIsKept()
+	case d.Kind == OfReaders:
+		return d.whoReads()
 	case d.Kind == OfRollback:
 		return fmt.Sprintf("%s: %s was rolled back in namespace %s at %s: %s", name, d.whatRepeats(), d.Namespace, utcTime(d.EndedMs), d.whoFailed())
 	case d.Kind == OfIncident:
@@ -305,7 +312,7 @@ func (o Configs) previewDisturbances(ctx context.Context, by *authority, ch *can
 		}
 		o.addClients(ctx, d)
 	}
-	return append(list, o.keptValues(ctx, by, ch)...)
+	return slices.Concat(list, o.keptValues(ctx, by, ch), o.missedByReaders(ctx, by, ch))
 }
 
 // Repeats reports whether a change with these disturbances has done harm before.

@@ -31,6 +31,7 @@ import (
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/ops/diagnosis"
 	"github.com/nacre-server/nacre/server/ops/events"
+	"github.com/nacre-server/nacre/server/ops/readers"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
@@ -83,6 +84,8 @@ type Deps struct {
 	Encryption Encryption
 	// Diagnosis remembers the recent requests of applications. It may be nil.
 	Diagnosis *diagnosis.Tracker
+	// Reads has the recent reads of configurations. If it is nil, no readers are known.
+	Reads *readers.Log
 	// Check runs the server's checks on the states of all nodes. The caller may change the result.
 	Check   func([]clusterquery.Answer[clusterquery.Node]) *checks.Report
 	Bridges *bridge.Service

@@ -72,6 +72,10 @@ type Outcome struct {
 	Start   ChangeStart
 	// Left is Loss.Left. These clients aren't among the Clients.
 	Left int
+	// Readers are the applications that have read a file of a current change in the last 30 days, if that file has no clients.
+	// MayHaveReaders is Readers.IsPartial for these files.
+	Readers        []Reader
+	MayHaveReaders bool
 
 	// HasInstances means that a service uses a file of the change, or that an instance is registered in the file's namespace.
 	// Otherwise there is nothing that could be checked.
@@ -301,6 +305,7 @@ func (b *outcomeBatch) outcomes(ctx context.Context, parts []changeFiles) ([]Out
 		list[i].Failures = list[i].Failures.longestOfEach()
 	}
 	b.countClientsOnce(ctx, list, clients)
+	b.addReaders(ctx, list, clients)
 	return list, nil
 }
 

@@ -2,8 +2,10 @@ package ops
 
 import (
 	"context"
+	"slices"
 
 	"github.com/nacre-server/nacre/server/base/process"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 )
@@ -16,12 +18,16 @@ type changeClients struct {
 	// mostMissing is the largest number of disconnected clients of any one file.
 	lost        map[process.ID]bool
 	mostMissing int
+	// unsubscribed has the files of a current change that have no clients.
+	unsubscribed []config.Key
 }
 
-// add records the version and the disconnected clients of one file of the change, whose outcome is x. It skips a file
-// without clients.
+// add records the version and the disconnected clients of one file of the change, whose outcome is x.
 func (c *changeClients) add(x *Outcome, d *clusterquery.Delivery) {
 	if x.Clients+x.OnCanary == 0 {
+		if x.IsCurrent() && x.Last.GrayName == "" {
+			c.unsubscribed = append(c.unsubscribed, x.Last.Key)
+		}
 		return
 	}
 	c.versions = append(c.versions, delivery.FileVersion{Key: x.Last.Key, Canary: x.Last.GrayName})
@@ -56,4 +62,42 @@ func (b *outcomeBatch) countClientsOnce(ctx context.Context, list []Outcome, cli
 		x.Clients, x.Received, x.OnCanary = connected.Clients+missing, connected.Received, connected.OnCanary
 		x.Lost = min(x.Lost, missing)
 	}
+}
+
+// addReaders adds the readers of the files without clients to the outcomes in `list`.
+func (b *outcomeBatch) addReaders(ctx context.Context, list []Outcome, clients []changeClients) {
+	var keys []config.Key
+	for _, c := range clients {
+		keys = append(keys, c.unsubscribed...)
+	}
+	all := Clients(b.Outcomes).Readers(ctx, b.c, keys)
+	for i, c := range clients {
+		var ofFiles []Readers
+		for _, k := range c.unsubscribed {
+			ofFiles = append(ofFiles, all[k])
+		}
+		joined := JoinReaders(ofFiles)
+		list[i].Readers, list[i].MayHaveReaders = joined.List, joined.IsPartial
+	}
+}
+
+// JoinReaders returns the readers of several files that aren't notified of a change, each once. A reader has the current
+// version only if it has that of all its files.
+func JoinReaders(files []Readers) (all Readers) {
+	at := make(map[[2]string]int)
+	for _, file := range files {
+		all.IsPartial = all.IsPartial || file.IsPartial
+		for _, r := range file.Unsubscribed() {
+			i, isListed := at[[2]string{r.App, r.User}]
+			if !isListed {
+				at[[2]string{r.App, r.User}], all.List = len(all.List), append(all.List, r)
+				continue
+			}
+			x := &all.List[i]
+			x.Runs, x.HasCurrent = x.Runs || r.Runs, x.HasCurrent && r.HasCurrent
+			x.IdleDays, x.ReadMs = min(x.IdleDays, r.IdleDays), max(x.ReadMs, r.ReadMs)
+		}
+	}
+	slices.SortFunc(all.List, compareReaders)
+	return all
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/search"
+	"github.com/nacre-server/nacre/server/ops/readers"
 )
 
 // Overlap is another file of an application that sets some of the same keys. Only the application knows which one wins.
@@ -30,7 +31,7 @@ const maxOverlapFiles, maxOverlapBytes = 500, 1 << 20
 type OverlapFinder struct {
 	o Configs
 	c Caller
-	// usedWith has, for each configuration, the lists of those that a client or an application subscribes to with it.
+	// usedWith has, for each configuration, the lists of those that a client or an application subscribes to or reads with it.
 	usedWith map[config.Key][][]config.Key
 	settings map[config.Key][]format.Setting
 	bytes    int
@@ -60,6 +61,23 @@ func (o Configs) Overlaps(ctx context.Context, c Caller, keys []config.Key) *Ove
 		if s.IsApp() && s.Key.Name != "" {
 			seen, _ := c.seenApp(s)
 			add(seen.Configs)
+		}
+	}
+	namespaces := make(map[string]bool)
+	for _, k := range keys {
+		namespaces[k.Namespace] = true
+	}
+	for namespace := range namespaces {
+		x := o.d.readRecordOf(ctx, readers.Filter{Namespace: namespace})
+		for _, r := range x.byNamespace[namespace] {
+			if r.App == "" { // it may stand for several programs
+				continue
+			}
+			var together []config.Key
+			for _, file := range x.filesOf(r) {
+				together = append(together, r.Key(file))
+			}
+			add(together)
 		}
 	}
 	return f
@@ -184,7 +202,7 @@ func byProperty(settings []format.Setting) map[string][]format.Setting {
 }
 
 // siblings returns the other files that the caller may view and that an application may load together with k: those that
-// its clients subscribe to with it, and those of its namespace that name the same application. Other stages don't count.
+// its clients subscribe to or read with it, and those of its namespace that name the same application. Other stages don't count.
 func (f *OverlapFinder) siblings(k config.Key) []config.Key {
 	app, isAttribute := search.AppOf(k, f.o.d.Configs.Item(k))
 	stage := stages.WordOf(k)

@@ -58,7 +58,8 @@ func (s *Served) Digest() string {
 }
 
 // Serve returns the version that the application at the caller's address gets, in clear text. It needs the permission
-// to read. It doesn't allocate or retain its arguments, and blocks only after the process was paused.
+// to read, and records the caller as a reader. It doesn't retain its arguments, allocates only for a reader's first read of the day,
+// and blocks only after the process was paused.
 func (o Configs) Serve(c Caller, k config.Key, to canary.Client) (s Served, _ error) {
 	if err := c.allow(auth.Read, auth.OfConfig(k)); err != nil {
 		return s, err
@@ -89,6 +90,7 @@ func (o Configs) Serve(c Caller, k config.Key, to canary.Client) (s Served, _ er
 	}
 	switch {
 	case c.from.Session == "":
+		c.noteRead(s.Key, s.Revision)
 	case g != nil:
 		c.revealed(o.grayContent(it, g))
 	case e != nil:

@@ -78,6 +78,7 @@ const (
 	ruleDisturbedCanaries                  // running canaries get the change, or are reported
 	ruleRepeatedHarm                       // the same content was rolled back before, or caused an incident
 	ruleKeptValues                         // Java clients may keep the values of removed keys
+	ruleReaders                            // applications have read a file that is deleted
 )
 
 var (
@@ -122,6 +123,7 @@ var writeRules = [...]struct {
 	// disturbances
 	ruleDisturbedCanaries: {allBut(kindRestore), allModes},
 	ruleRepeatedHarm:      {contentKinds &^ rolloutKinds, allBut(modeRollout)},
+	ruleReaders:           {only(kindDelete, kindRevertCreation), allBut(modeRollout)},
 	ruleKeptValues:        {allBut(kindRestore) &^ rolloutKinds, allBut(modeRollout)},
 }
 

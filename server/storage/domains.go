@@ -59,7 +59,7 @@ var Domains = []Domain{
 		New: state(review.NewState), Tables: tables(ReviewTable), Touches: review.Touches,
 		Backup: []string{"approval", "production", "access", "stage", "keptValue", "request"}, NotBackedUp: "closed requests",
 	},
-	{New: state(timeline.NewState), Tables: tables(timelineTable), Touches: timeline.Touches, NotBackedUp: "incidents and events"},
+	{New: state(timeline.NewState), Tables: tables(timelineTable), Touches: timeline.Touches, NotBackedUp: "incidents, events and readers"},
 	{New: state(rollout.NewStore), Tables: tables(rolloutTable), Touches: rollout.Touches, Backup: []string{"rolloutDefault"}, NotBackedUp: "rollouts"},
 	{New: state(bridge.NewState), Tables: tables(bridgeTable), Touches: bridge.Touches, NotBackedUp: "the state of bridges"},
 }

@@ -13,6 +13,8 @@ type Tab struct {
 	Live    Refresh
 	Lacking Lacking
 	Gone    Gone
+	// Readers lists the applications that have read the configuration, and don't subscribe.
+	Readers Gone
 	// Heading stands above the groups.
 	Heading string
 	// Summary counts the selected clients and their applications. It is "" if the configuration has no clients.

@@ -48,6 +48,8 @@ type Head struct {
 	Export Link
 	// DeleteHref opens the review of the configuration's deletion. It is "" if the user can't delete it.
 	DeleteHref string
+	// Readers says who has read the configuration without subscribing, or since when it hasn't been read. It may be "".
+	Readers string
 }
 
 // Notice is one line about a configuration.

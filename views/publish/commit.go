@@ -124,6 +124,8 @@ type Impact struct {
 	Receivers string
 	// Canaries counts the clients that keep a canary, and Absent names the nodes whose clients are unknown. Both may be "".
 	Canaries, Absent string
+	// Readers says when the applications that don't subscribe get the change. It may be "".
+	Readers string
 }
 
 // aroundFile returns the answer before and after the link to its file.

@@ -66,6 +66,9 @@ type Application struct {
 	Files              Files
 	Callers, Calls     Related
 	Recent             activity.Recent
+	// Tabs is nil for a service. Keys replaces the other parts if it isn't nil.
+	Tabs []components.Tab
+	Keys *Keys
 }
 
 // Bulk is the form for the ticked instances. DrainAction is the address that asks for the durations of a drain.

@@ -38,9 +38,9 @@ func TestApplicationWithoutProcesses(t *testing.T) {
 	s.publish("test", "g", "pay-test.yml", "retries: 5\n", "bob")
 
 	const path = "/console/application?ns=prod&name=pay"
-	shown := s.get(path).is(200, "Data ID Test Production", "pay-test.yml, Production pay-prod.yml", "Not in this stage",
+	shown := s.get(path).is(200, "Data ID Test Production", "pay-prod.yml, Test pay-test.yml", "Not in this stage",
 		"Promote 2 configurations from Test", "Promote 1 key", "cache.yml, Test 1 min ago Promote", "Edit pay-prod.yml", "activity", "No instances or clients.")
-	shown.hides("payroll", "Called by", "cache.yml, Production").wantOrder("pay-test.yml, Test", "cache.yml, Test", "db.yml, Test", "db.yml, Production")
+	shown.hides("payroll", "Called by", "cache.yml, Production").wantOrder("pay-prod.yml, Test", "cache.yml, Test", "db.yml, Test", "db.yml, Production")
 	s.get("/console/applications?ns=prod").is(200, "pay No instances or clients").hides("payroll No")
 	s.get("/console/configs?ns=test&sort=app").wantOrder("pay ", "cache.yml", "db.yml", "pay-test.yml", "payroll ", "payroll.yml")
 	s.member(t, "ops", "prod:*:*", "r").get(path).is(200, "db.yml g Not subscribed").hides("Test", "cache.yml", "Promote")

@@ -66,6 +66,8 @@ type Client struct {
 	collected *[]string
 	// reason is set by SendReason.
 	reason string
+	// isReader is set by AsReader.
+	isReader bool
 	// prechecks is set by Precheck.
 	prechecks bool
 	// isSupported is set once the server has passed requireSupported. If it is nil, the server is not checked.
@@ -105,6 +107,13 @@ func (c *Client) CollectWarnings(list *[]string) *Client {
 	collector := *c
 	collector.collected = list
 	return &collector
+}
+
+// AsReader returns a copy of c whose requests make the user of an API token a reader of the configurations that they fetch.
+func (c *Client) AsReader() *Client {
+	reader := *c
+	reader.isReader = true
+	return &reader
 }
 
 // Precheck returns a copy of c for the dry run with which a command checks its changes. Unless the user has asked only for
@@ -282,6 +291,9 @@ func (c *Client) send(
 	}
 	if c.reason != "" {
 		req.Header.Set("Nacre-Reason", c.reason)
+	}
+	if !c.isReader {
+		req.Header.Set("Nacre-Inspect", "true")
 	}
 	if c.prechecks {
 		req.Header.Set("Nacre-Precheck", "true")

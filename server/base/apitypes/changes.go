@@ -106,15 +106,16 @@ type RollbackAnswer struct {
 
 // Disturbance is a side effect of a change on running clients or on another change in progress, such as a rollout that it stops.
 type Disturbance struct {
-	Kind    string `json:"kind" enum:"rollout,canary,schedule,request,rollback,incident,clients"`
-	Effect  string `json:"effect" enum:"merged,bypassed,paused,stopped,replaced,stale,repeated,kept,needsRestart,restarted,precedes" doc:"precedes: that schedule is published first, and makes this request stale; restarted: the rollout pauses at its first step; kept, needsRestart: Java clients may keep the values of removed keys; repeated: it was rolled back, or caused an incident; merged: its clients get the change, too; bypassed: they keep their content"`
+	Kind    string `json:"kind" enum:"rollout,canary,schedule,request,rollback,incident,clients,readers"`
+	Effect  string `json:"effect" enum:"merged,bypassed,paused,stopped,replaced,stale,repeated,kept,needsRestart,restarted,precedes,missed" doc:"missed: the deleted configuration was read in the last 30 days; precedes: that schedule is published first, and makes this request stale; restarted: the rollout pauses at its first step; kept, needsRestart: Java clients may keep the values of removed keys; repeated: it was rolled back, or caused an incident; merged: its clients get the change, too; bypassed: they keep their content"`
 	Canary  string `json:"canary,omitempty" doc:"name of the canary"`
 	Rollout string `json:"rollout,omitempty" doc:"ID of the rollout"`
 	Request uint64 `json:"request,omitempty" doc:"number of the request or schedule"`
 	Clients int    `json:"clients,omitempty" doc:"subscribed clients that keep their content"`
 	Text    string `json:"text" doc:"all this in a sentence"`
 
-	Keys []string `json:"keys,omitempty" doc:"the removed or repeated keys"`
+	Keys    []string `json:"keys,omitempty" doc:"the removed or repeated keys"`
+	Readers []string `json:"readers,omitempty" doc:"applications or users that have read the deleted configuration; empty for an unnamed one"`
 }
 
 // Progress says how far a change has come, and which clients have it.

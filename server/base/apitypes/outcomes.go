@@ -18,6 +18,8 @@ type Outcome struct {
 
 	Unreached []UnreachedNode `json:"unreached,omitempty" doc:"the nodes that did not respond"`
 
+	Readers []string `json:"readers,omitempty" doc:"without clients: applications or users that read it in the last 30 days; empty for an unnamed one"`
+
 	Start string `json:"start,omitempty" enum:"started,notYet,unknown" doc:"whether a running process has started with the change; unknown if a client polls or has reconnected since; missing if it has no clients"`
 
 	Health   string    `json:"health" enum:",checking,healthy,notChecked,unknown,degraded,failed" doc:"degraded: a service that uses the configuration fails for another reason; empty if there is nothing to judge"`

@@ -34,6 +34,7 @@ var laterFields = additions{
 	"nacre.auth.MarkPassword":                {feature: "the times of password changes"},
 	"nacre.auth.ChangeAccess.with_namespace": {feature: "deletions of a namespace's permissions without an administrator"},
 	"nacre.config.Note.applied":              {isRecord: true},
+	"nacre.timeline.RecordReads":             {feature: "the readers of configurations"},
 	"nacre.review.Adopt":                     {feature: "restores of requests"},
 	"nacre.review.Open.follows":              {isRecord: true},
 	"nacre.review.Act.dismisses":             {feature: "dismissals of schedules"},

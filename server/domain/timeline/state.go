@@ -20,11 +20,14 @@ const firstKind journal.Kind = 1200
 
 // Command kinds of this package. Numbers must not be reused.
 const (
-	KindRecord  = firstKind + 0
-	KindDismiss = firstKind + 1
+	KindRecord      = firstKind + 0
+	KindDismiss     = firstKind + 1
+	KindRecordReads = firstKind + 2
 )
 
-var messages = journal.Messages{KindRecord: &timelinepb.Record{}, KindDismiss: &timelinepb.Dismiss{}}
+var messages = journal.Messages{
+	KindRecord: &timelinepb.Record{}, KindDismiss: &timelinepb.Dismiss{}, KindRecordReads: &timelinepb.RecordReads{},
+}
 
 // Names of rows, and their prefixes.
 const (
@@ -32,17 +35,21 @@ const (
 	pagePrefix     = "minute/"
 	incidentPrefix = "incident/"
 	subjectPrefix  = "subject/"
+	readerPrefix   = "reader/"
+	watchRow       = "readers"
 )
 
 func pageRow(atMs int64) string { return pagePrefix + strconv.FormatInt(atMs, 10) }
 
-// Row is the part of a row that is kept in memory. One of the pointers is set. It is immutable.
+// Row is the part of a row that is kept in memory. At most one field besides Name is set. It is immutable.
 type Row struct {
-	Name     string    `json:"-"`
-	Head     *Head     `json:"head,omitzero"`
-	Page     *Page     `json:"page,omitzero"`
-	Incident *Incident `json:"incident,omitzero"`
-	Subject  *Subject  `json:"subject,omitzero"`
+	Name      string    `json:"-"`
+	Head      *Head     `json:"head,omitzero"`
+	Page      *Page     `json:"page,omitzero"`
+	Incident  *Incident `json:"incident,omitzero"`
+	Subject   *Subject  `json:"subject,omitzero"`
+	Reader    *Reader   `json:"reader,omitzero"`
+	WatchedMs int64     `json:"watchedMs,omitzero"`
 }
 
 // Change is a change of a row. Before is nil for a new row, and After for a deleted one. Content is the encoded Minute
@@ -73,6 +80,7 @@ type State struct {
 	incidents map[string]*Incident
 	subjects  map[resource.ServiceKey]*Subject
 	keys      map[string]resource.ServiceKey // of the subjects, by row
+	readers   map[string]*Reader             // by row
 	// users has the results of Users. It is nil after a subject has changed.
 	users map[resource.ConfigKey][]resource.ServiceKey
 	// providers has the results of Provider. It is nil after a subject has changed.
@@ -82,6 +90,7 @@ type State struct {
 // NewState returns an empty state.
 func NewState() *State {
 	s := &State{incidents: make(map[string]*Incident), subjects: make(map[resource.ServiceKey]*Subject), keys: make(map[string]resource.ServiceKey)}
+	s.readers = make(map[string]*Reader)
 	s.Records = journal.NewRecords(func(r *Row) string { return r.Name }, s.index)
 	return s
 }
@@ -95,6 +104,7 @@ func (s *State) index(name string, r *Row) {
 	delete(s.incidents, name)
 	delete(s.subjects, s.keys[name])
 	delete(s.keys, name)
+	delete(s.readers, name)
 	switch minute, isPage := strings.CutPrefix(name, pagePrefix); {
 	case isPage:
 		atMs, _ := strconv.ParseInt(minute, 10, 64)
@@ -108,6 +118,8 @@ func (s *State) index(name string, r *Row) {
 	case r == nil:
 	case r.Incident != nil:
 		s.incidents[name] = r.Incident
+	case r.Reader != nil:
+		s.readers[name] = r.Reader
 	case r.Subject != nil:
 		s.subjects[r.Subject.Key], s.keys[name] = r.Subject, r.Subject.Key
 	}
@@ -218,6 +230,13 @@ func Touches(cmd journal.Command) (names []string, _ error) {
 		for _, r := range m.Rows {
 			names = append(names, r.GetName())
 		}
+	case *timelinepb.RecordReads:
+		var updates []ReaderUpdate
+		updates, err = decodeUpdates(m)
+		names = append(names, watchRow)
+		for _, u := range updates {
+			names = append(names, u.row())
+		}
 	case *timelinepb.Dismiss:
 		names = append(names, incidentPrefix+m.Id)
 	}
@@ -229,6 +248,9 @@ func (s *State) Execute(cmd journal.Command) (_ journal.Outcome, changes []journ
 	m, err := messages.Decode(cmd)
 	if err != nil {
 		return nil, nil, err
+	}
+	if reads, ok := m.(*timelinepb.RecordReads); ok {
+		return s.recordReads(reads)
 	}
 	if d, ok := m.(*timelinepb.Dismiss); ok {
 		open := s.Incident(d.Id)
@@ -265,7 +287,7 @@ func (s *State) Execute(cmd journal.Command) (_ journal.Outcome, changes []journ
 var ErrEnded = fault.New(fault.NotFound, "this incident has already ended")
 
 // Owns implements journal.Domain.
-func (*State) Owns(kind journal.Kind) bool { return kind == KindRecord || kind == KindDismiss }
+func (*State) Owns(kind journal.Kind) bool { return kind >= KindRecord && kind <= KindRecordReads }
 
 // Refused implements journal.Domain.
 func (*State) Refused(f *fault.Error) journal.Outcome { return Outcome{Fault: f} }

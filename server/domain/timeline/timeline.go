@@ -1,8 +1,9 @@
 // Package timeline stores incidents, events of nodes, instances and clients, and which configurations the clients of
-// each service and application subscribe to. The leader writes them in batches; see incidents.Recorder.
+// each service and application subscribe to. The leader writes them in batches; see incidents.Recorder. It also stores the
+// readers of configurations; see readers.Recorder.
 //
 // The events of a minute are one compressed row that stays in the database. Memory has only an index entry of less than
-// 500 bytes per minute with events, the open incidents, and the subjects.
+// 500 bytes per minute with events, the open incidents, the subjects and the readers.
 package timeline
 
 import (

@@ -69,7 +69,10 @@ func (c *Conn) caller(u *auth.User, r ops.Request, claimed string) ops.Caller {
 }
 
 func (c *Conn) origin(r ops.Request, claimed string) ops.Origin {
-	return ops.Origin{IP: c.Client.IP, Peer: c.link.ip, Via: journal.ByGRPC, App: c.Client.App, SDK: true, Operator: claimed, Request: r}
+	return ops.Origin{
+		IP: c.Client.IP, Peer: c.link.ip, Via: journal.ByGRPC, App: c.Client.App, SDK: true, Connection: c.Client.ID,
+		Operator: claimed, Request: r,
+	}
 }
 
 // sender returns the caller for the handler of a request of this type, whose response has no warnings.

@@ -30,10 +30,10 @@ const maxTableStages = 12
 
 // FilesOf returns the published configurations of `app` that the caller may view, with their counterparts in other stages. A
 // configuration is included if it names the application, if the application's clients used it when they were last counted, or if
-// it is in `subscribed`. If there are more than maxTableStages stages, the table keeps those around the namespace `near`.
-func FilesOf(o *ops.Ops, c ops.Caller, app, near string, subscribed []config.Key) FileTable {
+// it is in `used`. If there are more than maxTableStages stages, the table keeps those around the namespace `near`.
+func FilesOf(o *ops.Ops, c ops.Caller, app, near string, used []config.Key) FileTable {
 	r := fileReader{o, c}
-	own := r.filesByNamespace(slices.Concat(o.Configs.OfApp(c, "", app), o.Configs.LastUsedBy(c, app), subscribed))
+	own := r.filesByNamespace(slices.Concat(o.Configs.OfApp(c, "", app), o.Configs.LastUsedBy(c, app), used))
 	var t FileTable
 	t.Stages = r.stagesWith(own)
 	if t.OmittedStages = max(len(t.Stages)-maxTableStages, 0); t.OmittedStages > 0 {

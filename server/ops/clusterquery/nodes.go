@@ -15,6 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/probe"
 	"github.com/nacre-server/nacre/server/ops/diagnosis"
+	"github.com/nacre-server/nacre/server/ops/readers"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/callers"
@@ -47,6 +48,8 @@ type Config struct {
 	Node func() Node
 	// Diagnosis remembers the recent requests of applications. It may be nil.
 	Diagnosis *diagnosis.Tracker
+	// Reads has the recent reads of configurations. It may be nil.
+	Reads *readers.Log
 	// Check returns the values of Node.Findings and Node.Passed. It may be nil.
 	Check func() ([]finding.Finding, []finding.Passed)
 	// Load returns the load of this node. KeepClients keeps the given number of clients on this node and redirects
@@ -225,6 +228,7 @@ func (n *Nodes) Handlers() map[string]Handler {
 	addHandler(all, &n.audit)
 	addHandler(all, &n.auditCheck)
 	addHandler(all, n.recentQuestion())
+	addHandler(all, n.readsQuestion())
 	addHandler(all, &n.health.reports)
 	addHandler(all, &n.health.departures)
 	addHandler(all, &n.health.exchange)

@@ -81,7 +81,7 @@ func disturbsOf(list []ops.Disturbance) (out []apitypes.Disturbance) {
 	for _, d := range list {
 		out = append(out, apitypes.Disturbance{
 			Kind: string(d.Kind), Effect: string(d.Effect), Canary: d.Canary, Rollout: d.Rollout, Request: d.Request, Clients: d.Clients, Text: d.String(),
-			Keys: d.Keys,
+			Keys: d.Keys, Readers: ops.ReaderNames(d.Readers),
 		})
 	}
 	return out

@@ -32,6 +32,7 @@ func (a *api) getKey(c *fiber.Ctx, in *getKeyIn) (*apitypes.KeyAnswer, error) {
 	if err != nil {
 		return nil, err
 	}
+	a.noteFetch(c, a.Caller(c), in.key())
 	return &apitypes.KeyAnswer{Key: in.Path, Value: v.Text, Type: kindNames[v.Kind], Hidden: v.Hidden, Line: v.Line, Revision: v.Revision}, nil
 }
 

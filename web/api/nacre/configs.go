@@ -142,6 +142,7 @@ func (a *api) get(c *fiber.Ctx, in *getIn) (*configBody, error) {
 	if err := nacos.AllotForItem(c, it); err != nil {
 		return nil, err
 	}
+	a.noteFetch(c, by, k)
 	out := &configBody{Namespace: k.Namespace, Group: k.Group, DataID: k.DataID, attributes: attributesOf(&config.Attributes{}), Grays: []grayBody{}}
 	if e := it.Formal; e != nil {
 		out.Published, out.ID, out.Content, out.MD5, out.attributes = true, e.ID, a.textOf(by, e.Content), e.MD5, attributesOf(&e.Attributes)
@@ -155,6 +156,13 @@ func (a *api) get(c *fiber.Ctx, in *getIn) (*configBody, error) {
 		})
 	}
 	return out, nil
+}
+
+// noteFetch records the sender of a request as a reader, unless it only inspects the configuration.
+func (a *api) noteFetch(c *fiber.Ctx, by ops.Caller, k config.Key) {
+	if c.Get(ops.HeaderInspect) != "true" {
+		a.Ops.Configs.NoteFetch(by, k)
+	}
 }
 
 // textOf returns a content as the caller may see it. It makes no copy, because contents are immutable and can be large.

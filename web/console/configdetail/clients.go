@@ -116,7 +116,7 @@ func (v *view) addDelivery(h *configviews.Head, it *ops.Item) {
 		h.Delivery = append(h.Delivery, v.receivedState(&timing))
 	}
 	add(lost > 0, "bad", i18n.Fill(texts.Lost, v.Count(lost)))
-	add(published > 0 && now.Listeners+lost+len(now.Missing) == 0, "", w.PublishedNoClients)
+	add(published > 0 && now.Listeners+lost+len(now.Missing) == 0 && !v.mayBeRead(), "", w.PublishedNoClients)
 	add(published > 0 && newestRevision(it) > published, "", w.Superseded)
 	if len(h.Outcomes) == 0 || now.Listeners+lost == 0 {
 		return

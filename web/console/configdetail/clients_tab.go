@@ -16,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/views/components"
 	configviews "github.com/nacre-server/nacre/views/config"
 	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/views/outcome"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/clientview"
 	"github.com/nacre-server/nacre/web/console/page/paging"
@@ -52,6 +53,7 @@ func (v *view) listeners() error {
 			Action: pathListeners, Hidden: page.KeyFields(k), Text: text, Select: "state", SelectLabel: w.State, Options: v.stateOptions(state),
 		},
 	}
+	m.Readers = v.readerRows()
 	m.Heading = views.TextsIn(v.Words).AllClients
 	if len(x.Missing) > 0 {
 		m.Heading = w.Title
@@ -72,6 +74,9 @@ func (v *view) listeners() error {
 		m.Empty = v.UnknownClients()
 	case v.status().loss.Total() > 0:
 		m.Empty = components.Empty{Icon: "warning", Title: texts.AllLost, Text: texts.AllLostText}
+	case v.mayBeRead():
+		words := outcome.ReaderTextsIn(v.Words)
+		m.Empty = components.Empty{Icon: "clients", Title: words.NoSubscribers, Text: words.NoSubscribersText}
 	case len(m.Gone.Rows) > 0:
 		m.Empty = components.Empty{Icon: "clients", Title: w.None, Text: w.NoListenersText}
 	default:

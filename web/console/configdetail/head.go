@@ -62,6 +62,8 @@ type view struct {
 	known *status
 	// applications names the clients that report no application.
 	applications clientview.Applications
+	// readers are those of the configuration. The head of a page sets them.
+	readers ops.Readers
 	// broken means that the published version has caused a failure. The head of a page sets it.
 	broken bool
 	// editingStamp identifies the notices about editing. The head of a page sets it.
@@ -102,6 +104,7 @@ func (v *view) head(k config.Key, item *ops.Item, tab string) views.Head {
 	h.StatusURL = page.ConfigURL(k, page.TabContent, "status", "1", "tab", tab, paramEditing, v.editingStamp)
 	h.PaceMs = page.PaceCalm
 	v.addOutcomes(&h)
+	v.addReaders(&h, item)
 	if tab == page.TabClients {
 		v.addDelivery(&h, item)
 	} else if len(status.Missing) > 0 { // the tab Clients names them above its list

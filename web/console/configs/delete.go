@@ -1,6 +1,7 @@
 package configs
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -100,12 +101,15 @@ func (v *view) deleteDialog(r *review.Review, keys []config.Key, disturbs []stri
 	}
 	clients := v.Ops.Clients.SyncCountsWithLost(v.Ctx.UserContext(), v.Caller(), keys)
 	c.Note = v.AbsentNodes(clients[0].Missing)
+	readers := configview.ReadersOf(v.Request, keys...)
 	approval := ""
 	for i, k := range keys {
 		name := v.NamespaceName(k.Namespace)
 		count := i18n.Fill(publish.TextsIn(v.Words).Clients, v.ClientCount(clients[i].Listeners, clients[i].Missing))
 		if clients[i].Listeners == 0 && len(clients[i].Missing) > 0 {
 			count = v.Words.Clients.ClientsUnknown
+		} else if clients[i].Listeners == 0 {
+			count = cmp.Or(configview.InPlaceOfNoClients(v.Request, readers[k]), count)
 		}
 		c.Items = append(c.Items, strings.Join([]string{k.DataID, k.Group, name, count}, " · "))
 		if v.Ops.Requests.Requires(k.Namespace) {

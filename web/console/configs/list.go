@@ -146,7 +146,7 @@ func (v *view) list() error {
 		row.Outcome = models[i]
 		x := &outcomes[i]
 		hasHealth := x.Health != "" || x.FailedEarlier != nil
-		if x.Clients+x.OnCanary > 0 || hasHealth || x.Phase != ops.PhasePublished {
+		if x.Clients+x.OnCanary+len(x.Readers) > 0 || x.MayHaveReaders || hasHealth || x.Phase != ops.PhasePublished {
 			row.OutcomeHref = cmp.Or(models[i].Investigate.Href, page.ConfigURL(keys[i], page.TabClients))
 		}
 		m.Rows = append(m.Rows, row)

@@ -1,6 +1,7 @@
 package editor
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/gofiber/fiber/v2"
@@ -10,6 +11,7 @@ import (
 	"github.com/nacre-server/nacre/views/edit"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/configview"
 )
 
 const pathReceivers = page.PathEdit + "/receivers"
@@ -32,12 +34,21 @@ func (v *view) receivers() error {
 	case len(missing) > 0, !v.seesClients(v.checkedKey()):
 		text = v.Words.Clients.ClientsUnknown
 	default:
-		text = w.NoClients
+		text = v.withoutSubscribers(v.checkedKey())
 	}
 	if len(missing) > 0 {
 		text = i18n.Fill(w.NoResponse, text, clusterquery.NamesOf(missing))
 	}
 	return v.JSON(fiber.StatusOK, fiber.Map{"count": strings.Join(counts, w.And), "text": text})
+}
+
+// withoutSubscribers says who gets a change of a configuration that no client subscribes to.
+func (v *view) withoutSubscribers(k config.Key) string {
+	readers := configview.ReadersOf(v.Request, k)[k]
+	if list := readers.Unsubscribed(); len(list) > 0 {
+		return configview.GetsLater(v.Request, list)
+	}
+	return cmp.Or(configview.InPlaceOfNoClients(v.Request, readers), edit.TextsIn(v.Words).NoClients)
 }
 
 // countReceivers counts the listeners of a configuration or canary. Those that have registered no instance are clients.

@@ -196,11 +196,15 @@ func (v *view) addConfigs(ctx context.Context) {
 	for i := range found.Items {
 		keys[i] = found.Items[i].Key
 	}
+	readers := v.Ops.Clients.Readers(ctx, v.Caller(), keys)
 	for _, s := range v.Ops.Clients.SyncCountsWithLost(ctx, v.Caller(), keys) {
 		for _, node := range s.Missing {
 			v.silent = append(v.silent, node.DisplayName())
 		}
 		t := home.Tile{Name: s.Key.DataID, Href: page.ConfigURL(s.Key, page.TabContent), Note: configview.SyncState(v.Request, s)}
+		if s.Listeners+s.Lost+len(s.Missing) == 0 {
+			t.Note.Text = cmp.Or(configview.InPlaceOfNoClients(v.Request, readers[s.Key]), t.Note.Text)
+		}
 		if v.Scope() == "" {
 			t.Note.Text = v.NamespaceName(s.Key.Namespace) + " · " + t.Note.Text
 		}

@@ -95,8 +95,10 @@ func (v *view) showApplication(e entry, f *fleet) error {
 		}
 	}
 	m.Incident = activityview.IncidentNotice(v.Request, failure)
-	v.addInstances(&m, e, names)
-	v.addProvided(&m, e, f, names)
+	if m.Keys == nil {
+		v.addInstances(&m, e, names)
+		v.addProvided(&m, e, f, names)
+	}
 	v.addCalls(&m, e, f)
 	if k, isOnly := e.OnlyService(); isOnly && len(e.Provides) == 1 {
 		v.addOnlyService(&m, e, k)
@@ -104,7 +106,7 @@ func (v *view) showApplication(e entry, f *fleet) error {
 	isUnknown := len(e.Provides)+len(e.Clients)+len(m.Files.Rows)+len(m.Files.Stages.Rows)+len(e.problems) == 0
 	// An unknown application gets an empty page that keeps refreshing, so the application appears as soon as it connects.
 	if isUnknown {
-		m.Answer, m.Menu = nil, nil
+		m.Answer, m.Menu, m.Tabs, m.Filter = nil, nil, nil, views.Filter{}
 		m.Empty = &components.Empty{Icon: "clients", Title: v.idleText(e, f), Text: v.Words.Clients.NoneText}
 	}
 	m.Live.IntervalMs = v.PaceByCost()
@@ -128,13 +130,19 @@ func (v *view) addApplicationParts(ctx context.Context, m *views.Application, e 
 	for _, p := range e.problems {
 		m.Problems = append(m.Problems, serviceview.Problem(v.Request, p))
 	}
-	v.addFiles(ctx, m, e.Application, f)
+	reads := v.Ops.Configs.ReadBy(v.Ctx.UserContext(), v.Caller(), v.Scope(), e.Name)
+	v.addFiles(ctx, m, e.Application, reads, f)
 	if len(e.Clients) > 0 {
 		m.Menu = append(m.Menu, clients.Link{Href: v.clientsURL(e.Name), Name: v.Words.Clients.ViewClients})
 	}
 	m.Menu = append(m.Menu, clients.Link{Href: v.connectURL(), Name: v.Words.Clients.NoListenersAction})
-	if e.Name != "" {
-		m.Shortcut = page.ApplicationShortcut(e.Name)
+	if e.Name == "" {
+		return
+	}
+	m.Shortcut, m.Tabs = page.ApplicationShortcut(e.Name), v.applicationTabs(e)
+	if v.showsKeys(e) {
+		v.addKeys(m, e.Application, reads)
+	} else {
 		m.Recent = activityview.Recent(ctx, v.Request, ops.ActivityQuery{Namespace: v.Scope(), App: e.Name}, "app:"+page.QuoteSearch(e.Name))
 	}
 }

@@ -3,6 +3,7 @@ package services
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -20,6 +21,7 @@ import (
 	"github.com/nacre-server/nacre/views/outcome"
 	views "github.com/nacre-server/nacre/views/services"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/configview"
 	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 	"github.com/nacre-server/nacre/web/console/page/stageview"
 )
@@ -52,6 +54,14 @@ func firstKey(row []*ops.Config) config.Key {
 	return config.Key{} // the configuration has meanwhile been deleted in all stages
 }
 
+// keyIn returns the name that a file has in a namespace, such as orders-prod.yml in Production, or else in its first stage.
+func keyIn(row []*ops.Config, namespace string) config.Key {
+	if at := slices.IndexFunc(row, func(e *ops.Config) bool { return e != nil && e.Key.Namespace == namespace }); at >= 0 {
+		return row[at].Key
+	}
+	return firstKey(row)
+}
+
 func trimExtension(dataID string) string {
 	name, _, _ := strings.Cut(dataID, ".")
 	return name
@@ -59,8 +69,9 @@ func trimExtension(dataID string) string {
 
 // addFiles adds the application's configurations in the selected namespaces, and the table of all stages. Files that are named after
 // the application come first.
-func (v *view) addFiles(ctx context.Context, m *views.Application, a *applications.Application, f *fleet) {
-	w, files := m.Texts, applications.FilesOf(v.Ops, v.Caller(), a.Name, v.Namespace, a.Files)
+func (v *view) addFiles(ctx context.Context, m *views.Application, a *applications.Application, reads map[config.Key]ops.Reader, f *fleet) {
+	used := slices.AppendSeq(slices.Clone(a.Files), maps.Keys(reads))
+	w, files := m.Texts, applications.FilesOf(v.Ops, v.Caller(), a.Name, v.Namespace, used)
 	rank := func(k config.Key) int { return len(strings.TrimPrefix(k.DataID, a.Name)) - len(k.DataID) }
 	slices.SortStableFunc(files.Rows, func(x, y []*ops.Config) int {
 		p, q := firstKey(x), firstKey(y)
@@ -99,9 +110,13 @@ func (v *view) addFiles(ctx context.Context, m *views.Application, a *applicatio
 		}
 	}
 	receipts := a.Receipts()
-	outcomes := outcomeview.OfFilesIn(v.Request, keys, receipts, f.missing)
+	outcomes := outcomeview.OfFilesIn(v.Request, keys, receipts, reads, f.missing)
 	for n, e := range inScope {
-		m.Files.Rows = append(m.Files.Rows, v.fileRow(e, receipts[e.Key], outcomes[n], pending.ByFile[e.Key]))
+		row := v.fileRow(e, receipts[e.Key], outcomes[n], pending.ByFile[e.Key])
+		if read, isRead := reads[e.Key]; isRead && receipts[e.Key].Clients == 0 && !read.Subscribes {
+			row.Use = configview.DescribeRead(v.Request, read)
+		}
+		m.Files.Rows = append(m.Files.Rows, row)
 	}
 	m.Files.Count, m.Files.Note = v.Count(len(inScope)), strings.Join(append(notes, v.unknownNotes(keys, outcomes)...), " ")
 	if isElsewhere || len(files.Stages) > 1 {
@@ -109,7 +124,7 @@ func (v *view) addFiles(ctx context.Context, m *views.Application, a *applicatio
 	}
 	v.addUnpublished(&m.Files, a)
 
-	own := v.ownFile(a.Name, v.Scope(), a.Files)
+	own := v.ownFile(a.Name, v.Scope(), used)
 	if own.DataID == "" {
 		own = v.ownFile(a.Name, v.Scope(), keys)
 	}
@@ -148,7 +163,7 @@ func (v *view) stageTable(app string, files applications.FileTable, pending stag
 		table.Stages = append(table.Stages, stage)
 	}
 	for _, row := range files.Rows {
-		k := firstKey(row)
+		k := keyIn(row, v.Scope())
 		r := views.StageRow{Link: clients.Link{Name: k.DataID, Href: page.ConfigURL(k, page.TabKeys)}}
 		r.Cells = make([]views.StageCell, len(row))
 		if k.Group != resource.DefaultGroup {

@@ -205,6 +205,59 @@ func (x *Dismiss) GetAtMs() int64 {
 	return 0
 }
 
+// RecordReads adds to what is known about the readers of configurations.
+type RecordReads struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Updates       [][]byte               `protobuf:"bytes,1,rep,name=updates,proto3" json:"updates,omitempty"` // JSON, each for another reader
+	AtMs          int64                  `protobuf:"varint,2,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RecordReads) Reset() {
+	*x = RecordReads{}
+	mi := &file_server_domain_timeline_timelinepb_timeline_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RecordReads) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RecordReads) ProtoMessage() {}
+
+func (x *RecordReads) ProtoReflect() protoreflect.Message {
+	mi := &file_server_domain_timeline_timelinepb_timeline_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RecordReads.ProtoReflect.Descriptor instead.
+func (*RecordReads) Descriptor() ([]byte, []int) {
+	return file_server_domain_timeline_timelinepb_timeline_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *RecordReads) GetUpdates() [][]byte {
+	if x != nil {
+		return x.Updates
+	}
+	return nil
+}
+
+func (x *RecordReads) GetAtMs() int64 {
+	if x != nil {
+		return x.AtMs
+	}
+	return 0
+}
+
 var File_server_domain_timeline_timelinepb_timeline_proto protoreflect.FileDescriptor
 
 const file_server_domain_timeline_timelinepb_timeline_proto_rawDesc = "" +
@@ -222,7 +275,10 @@ const file_server_domain_timeline_timelinepb_timeline_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x0e\n" +
 	"\x02ip\x18\x03 \x01(\tR\x02ip\x12\x13\n" +
-	"\x05at_ms\x18\x04 \x01(\x03R\x04atMsBAZ?github.com/nacre-server/nacre/server/domain/timeline/timelinepbb\x06proto3"
+	"\x05at_ms\x18\x04 \x01(\x03R\x04atMs\"<\n" +
+	"\vRecordReads\x12\x18\n" +
+	"\aupdates\x18\x01 \x03(\fR\aupdates\x12\x13\n" +
+	"\x05at_ms\x18\x02 \x01(\x03R\x04atMsBAZ?github.com/nacre-server/nacre/server/domain/timeline/timelinepbb\x06proto3"
 
 var (
 	file_server_domain_timeline_timelinepb_timeline_proto_rawDescOnce sync.Once
@@ -236,11 +292,12 @@ func file_server_domain_timeline_timelinepb_timeline_proto_rawDescGZIP() []byte 
 	return file_server_domain_timeline_timelinepb_timeline_proto_rawDescData
 }
 
-var file_server_domain_timeline_timelinepb_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
+var file_server_domain_timeline_timelinepb_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_server_domain_timeline_timelinepb_timeline_proto_goTypes = []any{
-	(*Row)(nil),     // 0: nacre.timeline.Row
-	(*Record)(nil),  // 1: nacre.timeline.Record
-	(*Dismiss)(nil), // 2: nacre.timeline.Dismiss
+	(*Row)(nil),         // 0: nacre.timeline.Row
+	(*Record)(nil),      // 1: nacre.timeline.Record
+	(*Dismiss)(nil),     // 2: nacre.timeline.Dismiss
+	(*RecordReads)(nil), // 3: nacre.timeline.RecordReads
 }
 var file_server_domain_timeline_timelinepb_timeline_proto_depIdxs = []int32{
 	0, // 0: nacre.timeline.Record.rows:type_name -> nacre.timeline.Row
@@ -262,7 +319,7 @@ func file_server_domain_timeline_timelinepb_timeline_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_server_domain_timeline_timelinepb_timeline_proto_rawDesc), len(file_server_domain_timeline_timelinepb_timeline_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   3,
+			NumMessages:   4,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -44,6 +44,8 @@ func disturbance(r *page.Request, d ops.Disturbance) string {
 			return r.Translate(d)
 		}
 		return i18n.Fill(w.Kept, d.Key.DataID, d.KeyList())
+	case ops.OfReaders:
+		return i18n.Fill(outcome.ReaderTextsIn(r.Words).ReadBeforeDeletion, d.Key.DataID, readerNames(r, d.Readers, namesInSentence))
 	case ops.OfRollout:
 		subject = w.Rollout
 	case ops.OfCanary:

@@ -24,13 +24,17 @@ func OfFiles(r *page.Request, keys []config.Key) ([]views.Model, []ops.Outcome) 
 // OfFilesIn is like OfFiles for the page of an application, which refreshes the lines itself. They count only the application's
 // `receipts`. `missing` has the nodes that did not respond when these were counted.
 func OfFilesIn(
-	r *page.Request, keys []config.Key, receipts map[config.Key]applications.Receipt, missing []clusterquery.MissingNode,
+	r *page.Request, keys []config.Key, receipts map[config.Key]applications.Receipt, reads map[config.Key]ops.Reader,
+	missing []clusterquery.MissingNode,
 ) []views.Model {
 	models, list := OfChanges(r, r.Ops.Outcomes.Current(r.Caller(), keys))
 	for i := range list {
 		x, own := &list[i], receipts[keys[i]]
 		x.Clients, x.Received, x.OnCanary, x.Left = own.Clients, own.Received, 0, 0
 		x.Files, x.Last.Key = 1, keys[i]
+		if read, isRead := reads[keys[i]]; isRead {
+			x.Readers = []ops.Reader{read}
+		}
 		if len(missing) > 0 {
 			x.Missing = missing
 		}

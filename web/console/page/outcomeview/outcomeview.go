@@ -86,6 +86,11 @@ func (b *builder) addDelivery() {
 		return
 	case x.Clients == 0 && x.Left > 0: // addLeft says so
 		return
+	case x.Clients == 0 && len(x.Readers) > 0:
+		p = b.addReaders()
+	case x.Clients == 0 && x.MayHaveReaders:
+		p = b.add("off", b.Words.Clients.ClientsUnknown)
+		p.Title = views.ReaderTextsIn(b.Words).TooManyReads
 	case x.Clients == 0:
 		p = b.add("off", b.w.NoClients)
 		p.Title = b.w.NoClientsHint
@@ -106,6 +111,21 @@ func (b *builder) addDelivery() {
 	if x.OnCanary > 0 {
 		b.addOnCanary()
 	}
+}
+
+// addReaders adds the applications that read the files of a change without subscribing.
+func (b *builder) addReaders() *views.Part {
+	p := b.add("off", configview.ReadBy(b.Request, b.x.Readers))
+	lacking := configview.Lacking(b.x.Readers)
+	if len(lacking) == 0 {
+		return p
+	}
+	p.Long = configview.GetsLater(b.Request, lacking)
+	p.Title = p.Long
+	if slices.ContainsFunc(lacking, func(x ops.Reader) bool { return x.Runs }) {
+		p.Kind, p.Text = "wait", views.ReaderTextsIn(b.Words).WaitsForRestart
+	}
+	return p
 }
 
 // addLeft mentions the clients that have disconnected without a sign of a crash. A line has room for that only if no

@@ -11,8 +11,10 @@ import (
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/views/environments"
 	"github.com/nacre-server/nacre/views/i18n"
+	outcomes "github.com/nacre-server/nacre/views/outcome"
 	"github.com/nacre-server/nacre/views/publish"
 	"github.com/nacre-server/nacre/web/console/page/clientview"
+	"github.com/nacre-server/nacre/web/console/page/configview"
 )
 
 const (
@@ -77,6 +79,14 @@ func (r *Review) Impact(files []File) publish.Impact {
 	if isCanary {
 		text, none, m.Receivers = w.CanaryReceivers, w.CanaryNoReceivers, short.OfCanary
 	}
+	noClients := short.NoClients
+	if readers := r.readersOf(files); !isCanary && (len(readers.List) > 0 || readers.IsPartial) {
+		words := outcomes.ReaderTextsIn(r.Words)
+		none, noClients, m.Readers = "", words.NoSubscribers, words.TooManyReads
+		if len(readers.List) > 0 {
+			m.Readers = configview.GetsLater(r.Request, readers.List) + words.FullStop
+		}
+	}
 	files = slices.DeleteFunc(slices.Clone(files), func(f File) bool { return f.Clients == "" })
 	if len(files) > maxSurveyed || r.Unlisted > 0 {
 		if len(files) > 0 || len(r.missing) == 0 {
@@ -108,7 +118,7 @@ func (r *Review) Impact(files []File) publish.Impact {
 	m.Absent = r.AbsentNodes(r.missing)
 	if len(clients) == 0 {
 		if len(r.missing) == 0 {
-			m.Text, m.Receivers = none, short.NoClients
+			m.Text, m.Receivers = none, noClients
 		}
 		return m
 	}
@@ -132,6 +142,15 @@ func (r *Review) Impact(files []File) publish.Impact {
 		m.Receivers = i18n.Fill(short.All, count)
 	}
 	return m
+}
+
+// readersOf returns the applications that read some of the files without subscribing.
+func (r *Review) readersOf(files []File) ops.Readers {
+	keys := make([]config.Key, len(files))
+	for i := range files {
+		keys[i] = files[i].Change.Key
+	}
+	return ops.JoinReaders(slices.Collect(maps.Values(configview.ReadersOf(r.Request, keys...))))
 }
 
 // manualCanaries returns the names of the canaries that outlast a change. Rollouts get it by a merge.

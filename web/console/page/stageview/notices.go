@@ -1,6 +1,7 @@
 package stageview
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -137,7 +138,8 @@ func clientsOf(r *page.Request, o *ops.PromotionOrigin) components.State {
 	case at < 0:
 		return components.State{Kind: "off", Text: w.OriginClientsUnknown}
 	case o.Progress.Files[at].Clients == 0:
-		return components.State{Kind: "warn", Text: w.OriginNoClients}
+		readers := configview.ReadersOf(r, o.Key)[o.Key]
+		return components.State{Kind: "warn", Text: cmp.Or(configview.InPlaceOfNoClients(r, readers), w.OriginNoClients)}
 	}
 	reach := o.Progress.Files[at]
 	state := components.State{Kind: "good", Text: i18n.Fill(w.OriginClients, r.Count(reach.Have), r.Count(reach.Clients))}

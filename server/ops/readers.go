@@ -1,0 +1,257 @@
+package ops
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/apprecords"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/timeline"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
+	"github.com/nacre-server/nacre/server/ops/readers"
+)
+
+// HeaderInspect is the HTTP header with which a program says that it reads a configuration only to show, compare or change it.
+const HeaderInspect = "Nacre-Inspect"
+
+// noteRead records the caller as a reader of a stored configuration.
+func (c *Caller) noteRead(k config.Key, revision uint64) {
+	if c.mode == system {
+		return
+	}
+	client := readers.Client{App: c.from.App}
+	if c.user != nil {
+		client.User = c.user.Name
+	}
+	if c.from.SDK {
+		client.IP, client.Connection = c.from.IP, c.from.Connection
+	}
+	c.d.Reads.Note(client, k, revision)
+}
+
+// NoteFetch records that the caller has read a configuration through Nacre's own API. Only a caller with an API token becomes a reader.
+func (o Configs) NoteFetch(c Caller, k config.Key) {
+	if e := o.formal(k); e != nil && c.user != nil && c.user.Token != nil && c.views(k) {
+		c.noteRead(e.Key, e.Revision)
+	}
+}
+
+// Reader is an application that has read a configuration.
+type Reader struct {
+	// App is "" for a reader without a name, which is known by its User. That is "" without a login.
+	App, User string
+	// ReadMs is a time of the last day on which it read the file. It is 0 if it has only subscribed.
+	ReadMs int64
+	// IdleDays is how many days ago the read last counted, in UTC. It is 0 for as long as the application runs.
+	IdleDays int
+	// Runs means that it has clients now that may depend on the file, and Subscribes that one of them subscribes to the file.
+	Runs, Subscribes bool
+	// HasCurrent means that one of its clients has read the published version.
+	HasCurrent bool
+}
+
+// Name returns the application or, without one, the user. It may be "".
+func (r Reader) Name() string { return cmp.Or(r.App, r.User) }
+
+// Readers is what is known about the readers of a configuration.
+type Readers struct {
+	// List has the latest readers first.
+	List []Reader
+	// WatchedMs is the time from which List is complete. It is 0 while a node's part is unknown.
+	WatchedMs int64
+	// IsPartial means that an application that reads too many files to record may be using this one, too.
+	IsPartial bool
+}
+
+// Recent returns the readers of the last 30 days.
+func (r Readers) Recent() []Reader {
+	return withoutAny(r.List, func(x Reader) bool { return x.IdleDays > readers.Recent })
+}
+
+// Unsubscribed returns the readers of the last 30 days that aren't notified of a change.
+func (r Readers) Unsubscribed() []Reader {
+	return withoutAny(r.Recent(), func(x Reader) bool { return x.Subscribes })
+}
+
+// readRecord has the stored and the unsaved reads at one time.
+type readRecord struct {
+	d           *Deps
+	nowMs       int64
+	byNamespace map[string][]*timeline.Reader
+	fleet       readerFleet
+	missing     []clusterquery.MissingNode
+}
+
+// readRecordOf asks all nodes for the readers that f selects. The record may have more.
+func (d *Deps) readRecordOf(ctx context.Context, f readers.Filter) *readRecord {
+	x := &readRecord{d: d, nowMs: clock.Millis(d.Clock), byNamespace: make(map[string][]*timeline.Reader)}
+	if d.Reads == nil {
+		return x
+	}
+	x.fleet = Clients{d}.fleet(ctx, Caller{d: d, mode: system})
+	var unsaved []readers.Unsaved
+	unsaved, x.missing = d.Nodes.UnsavedReads(ctx, f) // first, because a node drops the reads that it has stored
+	for _, r := range readers.Merge(d.Timeline.Readers(), unsaved, x.fleet) {
+		if r.Namespace == cmp.Or(f.Namespace, r.Namespace) {
+			x.byNamespace[r.Namespace] = append(x.byNamespace[r.Namespace], r)
+		}
+	}
+	return x
+}
+
+// ranMs returns a time of the last day on which a reader has run.
+func (x *readRecord) ranMs(r *timeline.Reader) (_ int64, runs bool) {
+	if runs, _ = x.fleet.Runs(r); runs {
+		return x.nowMs, true
+	}
+	return r.RanMs, false
+}
+
+func (x *readRecord) daysSince(ms int64) int {
+	return int(max(readers.Day(x.nowMs)-readers.Day(ms), 0))
+}
+
+// endOfDay returns the time of the last read that a record of the time ms can stand for. A node notices a new day with its next batch.
+func endOfDay(ms int64) int64 {
+	return (readers.Day(ms)+1)*readers.DayMs + (readers.Interval + time.Minute).Milliseconds()
+}
+
+// watchedMs returns the time from which all reads in a namespace are known, or 0 if there is none yet.
+func (x *readRecord) watchedMs(namespace string) (sinceMs int64, isPartial bool) {
+	for _, r := range x.byNamespace[namespace] {
+		if r.LostMs != 0 {
+			ranMs, _ := x.ranMs(r)
+			sinceMs = max(sinceMs, endOfDay(readers.LostMs(r, ranMs)))
+		}
+	}
+	isPartial = sinceMs > x.nowMs
+	if x.d.Reads == nil || x.d.Timeline.WatchedMs() == 0 || len(x.missing) > 0 || isPartial {
+		return 0, isPartial
+	}
+	return max(sinceMs, x.d.Timeline.WatchedMs()), false
+}
+
+func (x *readRecord) describe(r *timeline.Reader, f timeline.Read) Reader {
+	k := r.Key(f)
+	ranMs, runs := x.ranMs(r)
+	out := Reader{App: r.App, User: r.User, ReadMs: f.ReadMs, Subscribes: x.fleet.subscribes(r, k)}
+	if !out.Subscribes {
+		out.IdleDays = x.daysSince(readers.UsedMs(f, ranMs))
+	}
+	out.Runs = out.Subscribes || runs && readers.UsedMs(f, ranMs) >= ranMs
+	if e := (Configs{x.d}).formal(k); e != nil {
+		out.HasCurrent = f.ReadMs != 0 && f.Revision >= e.Revision
+	}
+	return out
+}
+
+func (x *readRecord) of(k config.Key) (out Readers) {
+	if apprecords.Is(k) { // their reads aren't recorded
+		return out
+	}
+	out.WatchedMs, out.IsPartial = x.watchedMs(k.Namespace)
+	for _, r := range x.byNamespace[k.Namespace] {
+		if f, found := r.Find(k.Group, k.DataID); found {
+			out.List = append(out.List, x.describe(r, f))
+		}
+	}
+	slices.SortFunc(out.List, compareReaders)
+	return out
+}
+
+func compareReaders(a, b Reader) int {
+	isAnonymous := func(r Reader) int { return 1 - min(len(r.Name()), 1) }
+	return cmp.Or(a.IdleDays-b.IdleDays, isAnonymous(a)-isAnonymous(b), cmp.Compare(a.Name(), b.Name()), cmp.Compare(a.User, b.User))
+}
+
+// filesOf returns the files that a reader has used in its last 30 days, which may be long ago.
+func (x *readRecord) filesOf(r *timeline.Reader) []timeline.Read {
+	lastDay := readers.Day(readers.ActiveMs(r))
+	return withoutAny(r.Files, func(f timeline.Read) bool { return lastDay-readers.Day(readers.UsedMs(f, r.RanMs)) > readers.Recent })
+}
+
+// Readers returns the readers of each configuration on all nodes. It returns none for a configuration that the caller may neither
+// view nor change.
+func (o Clients) Readers(ctx context.Context, c Caller, keys []config.Key) map[config.Key]Readers {
+	keys = withoutAny(keys, func(k config.Key) bool { return !c.seesDelivery(k) })
+	if len(keys) == 0 {
+		return nil
+	}
+	x := o.d.readRecordOf(ctx, readers.Filter{Keys: keys})
+	all := make(map[config.Key]Readers, len(keys))
+	for _, k := range keys {
+		all[k] = x.of(k)
+	}
+	return all
+}
+
+// ReadBy returns the configurations of a namespace ("" for all) that an application has read in its last 30 days, as far as the
+// caller may view them.
+func (o Configs) ReadBy(ctx context.Context, c Caller, namespace, app string) map[config.Key]Reader {
+	if app == "" {
+		return nil
+	}
+	files := make(map[config.Key]Reader)
+	x := o.d.readRecordOf(ctx, readers.Filter{Namespace: namespace})
+	for _, list := range x.byNamespace {
+		for _, r := range list {
+			if r.App != app {
+				continue
+			}
+			for _, f := range x.filesOf(r) {
+				if c.views(r.Key(f)) {
+					files[r.Key(f)] = x.describe(r, f)
+				}
+			}
+		}
+	}
+	return files
+}
+
+// maxNamedReaders is how many readers a warning names.
+const maxNamedReaders = 10
+
+// missedByReaders returns a warning if a change deletes a configuration that was read in the last 30 days. No person would see a
+// warning about a request through the APIs of Nacos, so those get none.
+func (o Configs) missedByReaders(ctx context.Context, by *authority, ch *candidate) []Disturbance {
+	c := by.caller
+	if !by.applies(ruleReaders, ch) || c.usesNacosAPI() || o.formal(ch.Key) == nil || !c.seesDelivery(ch.Key) {
+		return nil
+	}
+	if by.reads[ch.Key.Namespace] == nil {
+		if by.reads == nil {
+			by.reads = make(map[string]*readRecord)
+		}
+		by.reads[ch.Key.Namespace] = o.d.readRecordOf(ctx, readers.Filter{Namespace: ch.Key.Namespace})
+	}
+	recent := by.reads[ch.Key.Namespace].of(ch.Key).Recent()
+	if len(recent) == 0 {
+		return nil
+	}
+	return []Disturbance{{Key: ch.Key, Kind: OfReaders, Effect: Missed, Readers: recent}}
+}
+
+// ReaderNames returns the names of readers for an API. A reader with neither a name nor a user is "".
+func ReaderNames(list []Reader) (names []string) {
+	for _, r := range list {
+		names = append(names, r.Name())
+	}
+	return names
+}
+
+func (d Disturbance) whoReads() string {
+	names := ReaderNames(d.Readers[:min(len(d.Readers), maxNamedReaders)])
+	for i := range names {
+		names[i] = cmp.Or(names[i], "an unnamed client")
+	}
+	list := strings.Join(names, ", ")
+	if more := len(d.Readers) - len(names); more > 0 {
+		list += fmt.Sprintf(" and %d more", more)
+	}
+	return fmt.Sprintf("%s was read in the last 30 days by %s, which may fail to start without it", d.Key.DataID, list)
+}

@@ -1,0 +1,137 @@
+package console_test
+
+import (
+	"net/url"
+	"testing"
+	"time"
+
+	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
+	"github.com/nacre-server/nacre/web/console/page"
+)
+
+// readAs reads a configuration of the group g in the default namespace, as an application that doesn't subscribe.
+func (s *site) readAs(app, dataID string) {
+	s.t.Helper()
+	s.newBrowser(s.t).get("/nacos/v1/cs/configs?group=g&dataId="+dataID, "Client-AppName", app).is(200)
+}
+
+// storeReads stores the reads of the node, and renews those of running applications.
+func (s *site) storeReads() {
+	s.t.Helper()
+	if err := s.ReadRecorder().Store(s.t.Context(), 0); err != nil {
+		s.t.Fatal(err)
+	}
+	if err := s.ReadRecorder().Renew(s.t.Context()); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+func filePage(tab, dataID string) string {
+	return "/console/config" + tab + "?ns=public&group=g&dataId=" + dataID
+}
+
+func TestFileKnowsItsReaders(t *testing.T) {
+	t.Parallel()
+	dir := servertest.InDir(t.TempDir())
+	s := signedIn(t, dir)
+	for _, name := range []string{"shared.yml", "job.yml", "idle.yml"} {
+		s.publish("public", "g", name, "a: 1\n", "alice")
+	}
+	s.get(filePage("", "idle.yml")).is(200, "No clients").hides("Not read since")
+	s.get(filePage("/raw", "idle.yml")).is(200) // a person in the console
+	s.connectListener(delivery.Client{ID: "1", IP: "127.0.1.1", App: "billing"})
+	s.readAs("billing", "shared.yml")
+	s.newBrowser(t).get("/nacos/v2/cs/config?group=g&dataId=job.yml", "Client-AppName", "report").is(200)
+	s.newBrowser(t).get("/nacos/v3/client/cs/config?groupName=g&dataId=job.yml").is(200)
+
+	const atStartup, atRestart = "billing read it at startup, and doesn't subscribe.", "billing gets this change when it restarts"
+	s.get(filePage("", "shared.yml")).is(200, atStartup).hides("No clients", atRestart)
+	s.get(filePage("/clients", "shared.yml")).is(200, "Readers 1 billing Read at startup · today", "No subscribers").hides("No clients")
+	s.get(filePage("", "job.yml")).is(200, "Last read today by report, an unnamed client.").hides("No clients")
+	s.get("/console/configs?q=shared").is(200, "Read by billing").hides("No clients")
+	s.get("/console/configs?q=listener:none").is(200, "shared.yml", "idle.yml")
+	s.get(page.PathDelete+"?"+url.Values{"ns": {"public"}, "row": {page.RowID(config.Key{Namespace: "public", Group: "g", DataID: "shared.yml"})}}.Encode()).
+		is(200, "shared.yml was read in the last 30 days by billing", atRestart).hides("No clients")
+
+	s.publish("public", "g", "shared.yml", "a: 2\n", "alice")
+	s.get(filePage("", "shared.yml")).is(200, atStartup, atRestart)
+	s.get("/console/application?ns=public&name=billing").is(200, "shared.yml g Read at startup · today", "Waits for a restart")
+	s.get("/nacre/v1/outcome?group=g&dataId=shared.yml").is(200, `"readers":["billing"]`)
+	s.readAs("billing", "shared.yml")
+	s.get(filePage("", "shared.yml")).is(200, atStartup).hides(atRestart)
+
+	s.storeReads()
+	s.later(40 * 24 * time.Hour)
+	s.login()
+	s.get(filePage("", "shared.yml")).is(200, atStartup)
+	s.get(filePage("", "job.yml")).is(200, "No clients", "Last read 40 days ago by report")
+	s.get(filePage("", "idle.yml")).is(200, "No clients", "Not read since ")
+	s.storeReads()
+	if err := s.Stop(); err != nil {
+		t.Fatal(err)
+	}
+
+	s = signedIn(t, dir)
+	s.later(42 * 24 * time.Hour)
+	s.login()
+	s.get(filePage("", "shared.yml")).is(200, "Last read 2 days ago by billing.").hides("No clients")
+}
+
+func TestReadersOfAllNodes(t *testing.T) {
+	t.Parallel()
+	_, sites := nodes(t)
+	s := sites[0]
+	s.publish("public", "g", "idle.yml", "a: 1\n", "")
+	s.publish("public", "g", "shared.yml", "a: 1\n", "")
+	for i, app := range []string{"billing", "orders"} {
+		sites[i+1].shows("/console/configs", "shared.yml")
+		sites[i+1].readAs(app, "shared.yml")
+	}
+	sites[2].storeReads()
+	s.shows(filePage("", "shared.yml"), "by billing, orders.")
+	s.shows(filePage("", "idle.yml"), "Not read since")
+	if err := sites[2].Stop(); err != nil {
+		t.Fatal(err)
+	}
+	s.get(filePage("", "shared.yml")).is(200, "by billing, orders.")
+	s.get(filePage("", "idle.yml")).is(200).hides("Not read since")
+}
+
+func TestApplicationShowsItsKeys(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	const own = "pool:\n  maxSize: 60\nzone: UTC\nhosts: [a, b]\npassword: first-secret\n"
+	s.publish("public", "g", "orders.yml", own, "bob")
+	s.publish("public", "g", "common.properties", "pool.max-size=40\nzone=UTC\npassword=other-secret\nlevel=<warn>\n", "alice")
+	s.publish("public", "g", "orders-old.yml", "zone: CET\n", "alice")
+	s.connectListener(delivery.Client{ID: "1", IP: "127.0.1.1", App: "orders"}).
+		listen(config.Key{Namespace: "public", Group: "g", DataID: "orders.yml"}, own)
+	s.readAs("orders", "common.properties")
+
+	s.get("/console/application?ns=public&name=orders").is(200, "Overview Keys", "common.properties g Read at startup")
+	const path = "/console/application?ns=public&name=orders&tab=keys"
+	shown := s.get(path).is(200, "Set more than once 3", "Set once 2", "UTC Same value", "a, b", "just now · bob")
+	shown.hides("first-secret", "other-secret", "CET", "<warn>", "((hidden)) Same value").wantOrder("max-size", "40", "60", "Set once", "hosts")
+	s.get(path+"&text=maxsize").is(200, "Set more than once 1").hides("Set once", "UTC")
+	s.get(path+"&text=first-secret").is(200, "No matching keys")
+	s.member(t, "dev", "public:g:config/orders.yml", "r").get(path).is(200, "Set once 4")
+}
+
+func TestAlsoSetInKnowsApplicationsThatDoNotRun(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	for _, name := range []string{"db.yml", "common.yml", "other.yml"} {
+		s.publish("public", "g", name, "size: 1\n", "alice")
+	}
+	s.readAs("orders", "db.yml")
+	s.readAs("orders", "common.yml")
+	s.readAs("billing", "other.yml")
+	k := config.Key{Namespace: "public", Group: "g", DataID: "db.yml"}
+	settings := s.Ops().Configs.Find(s.Ops().System(), k).Published().Settings()
+	list, _ := s.Ops().Configs.Overlaps(t.Context(), s.Ops().System(), []config.Key{k}).Of(k, settings, nil)
+	if len(list) != 1 || list[0].File.DataID != "common.yml" {
+		t.Errorf("overlaps of db.yml = %v, want only common.yml", list)
+	}
+}
