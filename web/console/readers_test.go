@@ -7,7 +7,9 @@ import (
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
@@ -101,22 +103,25 @@ func TestReadersOfAllNodes(t *testing.T) {
 
 func TestApplicationShowsItsKeys(t *testing.T) {
 	t.Parallel()
-	s := signedIn(t)
+	s := signedIn(t, servertest.With(withAuth))
 	const own = "pool:\n  maxSize: 60\nzone: UTC\nhosts: [a, b]\npassword: first-secret\n"
 	s.publish("public", "g", "orders.yml", own, "bob")
 	s.publish("public", "g", "common.properties", "pool.max-size=40\nzone=UTC\npassword=other-secret\nlevel=<warn>\n", "alice")
 	s.publish("public", "g", "orders-old.yml", "zone: CET\n", "alice")
 	s.connectListener(delivery.Client{ID: "1", IP: "127.0.1.1", App: "orders"}).
 		listen(config.Key{Namespace: "public", Group: "g", DataID: "orders.yml"}, own)
-	s.readAs("orders", "common.properties")
+	orders := s.Ops().CallerOf(s.Users().User("nacos"), ops.Origin{App: "orders"})
+	if _, err := s.Ops().Configs.Serve(orders, config.Key{Namespace: "public", Group: "g", DataID: "common.properties"}, canary.Client{}); err != nil {
+		t.Fatal(err)
+	}
 
 	s.get("/console/application?ns=public&name=orders").is(200, "Overview Keys", "common.properties g Read at startup")
 	const path = "/console/application?ns=public&name=orders&tab=keys"
-	shown := s.get(path).is(200, "Set more than once 3", "Set once 2", "UTC Same value", "a, b", "just now · bob")
-	shown.hides("first-secret", "other-secret", "CET", "<warn>", "((hidden)) Same value").wantOrder("max-size", "40", "60", "Set once", "hosts")
+	shown := s.get(path).is(200, "Set more than once 3", "Set once 2", "UTC Same value", "a, b", "<warn>", "just now · bob")
+	shown.hides("first-secret", "other-secret", "CET", "((hidden)) Same value").wantOrder("max-size", "40", "60", "Set once", "hosts")
 	s.get(path+"&text=maxsize").is(200, "Set more than once 1").hides("Set once", "UTC")
 	s.get(path+"&text=first-secret").is(200, "No matching keys")
-	s.member(t, "dev", "public:g:config/orders.yml", "r").get(path).is(200, "Set once 4")
+	s.member(t, "dev", "public:g:config/orders.yml", "r").get(path).is(200, "Set once 4").hides("common.properties", "level")
 }
 
 func TestAlsoSetInKnowsApplicationsThatDoNotRun(t *testing.T) {
