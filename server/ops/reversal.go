@@ -140,6 +140,12 @@ func (r *Reversal) Changes() (changes []Change) {
 // OnlyStops reports whether the reversal just stops a canary or rollout, which needs no approval.
 func (r *Reversal) OnlyStops() bool { return len(r.Steps) > 0 && r.Steps[0].Change.StopsCanary() }
 
+// CanWait reports whether a schedule can do all that the reversal does. It can neither stop a canary alone, nor restore one with
+// its deleted configuration.
+func (r *Reversal) CanWait() bool {
+	return len(r.canaries) == 0 && !slices.ContainsFunc(r.Steps, func(s Reverse) bool { return s.Change.StopsCanary() })
+}
+
 // Conflicts returns a fault with config.CodeCAS that names the steps with a conflict, nil if there are none.
 func (r *Reversal) Conflicts() error {
 	var names []string

@@ -4,10 +4,13 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
@@ -56,6 +59,35 @@ func TestUndoKeepsItsCommentInAConflict(t *testing.T) {
 	merge = s.follow(s.get(page.UndoURL(2)))
 	if got, want := merge.form(reviewPath).Get("comment"), "Undo the change of a.yaml in revision 2"; got != want {
 		t.Errorf("without a typed comment, the merge has %q, want %q", got, want)
+	}
+}
+
+func TestUndoCanBeScheduled(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.namespace("prod", "prod")
+	bob := s.member(t, "bob", "prod:*:*", "rw")
+	keys := []config.Key{{Namespace: "public", Group: "g", DataID: "a.yaml"}, {Namespace: "prod", Group: "g", DataID: "a.yaml"}}
+	for _, k := range keys {
+		s.publish(k.Namespace, k.Group, k.DataID, "level: info\nworkers: 1\n", "")
+		s.publish(k.Namespace, k.Group, k.DataID, "level: debug\nworkers: 1\n", "")
+	}
+	s.saveSettings("prod", "approval", "1")
+	due := s.clock.Now().Add(time.Hour).UTC().Format("2006-01-02T15:04")
+	schedule := func(nid int64) answer {
+		form := s.get(page.UndoURL(nid)).is(200, "When").form(page.PathUndo, "publishAt", due)
+		return s.follow(s.post(page.PathUndo, form))
+	}
+	schedule(2).is(200, "Undo the change of a.yaml", "Cancel schedule")
+	schedule(4).is(200, "Undo the change of a.yaml", "Another user must approve")
+	bob.post("/console/requests/request", fields("id", "2", "updates", "0", "do", "approve")).is(303)
+
+	s.later(time.Hour)
+	for i, k := range keys {
+		await.True(t, "the schedule has ended", func() bool { return s.Requests().Get(uint64(i+1)).Status != review.Scheduled })
+		if got, want := s.content(k), "level: info\nworkers: 1\n"; got != want {
+			t.Errorf("content of %s after the due time = %q, want %q", k, got, want)
+		}
 	}
 }
 

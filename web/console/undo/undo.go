@@ -206,6 +206,7 @@ func (v *view) refuse(status int, problem string) error {
 func (v *view) serve() error {
 	v.Namespace = v.back.Of.Key.Namespace
 	v.Summary = v.Heading
+	v.CanWait = v.back.CanWait()
 	v.frame()
 	if err := v.addFiles(); err != nil {
 		return err

@@ -127,7 +127,7 @@ func (r *Review) addForm(m *publish.Model, files []File) {
 	if f.Target = r.Target; f.Target == nil && r.Gradual {
 		f.Target = r.rolloutChoice(files)
 	}
-	if r.Gradual || r.approver(files) != "" {
+	if r.Gradual || r.CanWait || r.approver(files) != "" {
 		f.When = WhenField(r.Request, r.Decision.wrongTime)
 		m.Time.Later = OnTime(r.Words, publish.TimeSlot)
 	}

@@ -35,6 +35,8 @@ type Review struct {
 	Summary string
 	// Gradual offers a schedule and, if the files allow it, a guarded rollout.
 	Gradual bool
+	// CanWait offers only the schedule.
+	CanWait bool
 	// Atomic makes the changes one change set, however large, and offers its undo in the message.
 	Atomic bool
 	// AwaitsInput means that the changes are unknown until the user has filled in the inputs.
