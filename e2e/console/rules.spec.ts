@@ -82,7 +82,7 @@ test("the editor completes keys and values, and an invalid content isn't publish
   await page.keyboard.type("800");
   await expect(page.locator("#problems")).toContainText("must be at most 65535");
   await page.getByRole("button", { name: "Review and publish" }).click();
-  await expect(page.getByRole("alert")).toContainText("This content breaks a validation rule.");
+  await expect(page.getByRole("alert")).toContainText("This content breaks the validation rule shop.");
   expect((await server.api<{ content: string }>("GET", "/config?dataId=shop.yml")).content).toBe("server:\n  port: 80\n");
 
   await page.goto("/console/config/new");

@@ -20,6 +20,7 @@ type Texts struct {
 	SaveAnyway                        string
 	NameBad, PatternBad               string
 	SchemaBad, TwoSchemas             string
+	NameTaken                         string // name
 	Conflict, RemoveChanged           string // name
 	BrokenText                        string // number of configurations
 	Back                              string
@@ -55,6 +56,7 @@ var english = Texts{
 	OwnSchema: "Use the schema of each configuration", OwnSchemaHint: "From its attribute “schema”, if that contains a JSON Schema.",
 	Check: "Check configurations", SaveAnyway: "Enforce anyway",
 	NameBad:       "Enter 1 to 128 characters.",
+	NameTaken:     "A rule with the name %s exists. Choose another name.",
 	PatternBad:    "Enter names or patterns of 1 to 256 characters, without spaces.",
 	SchemaBad:     "This is not a valid JSON Schema. Fix the errors below.",
 	TwoSchemas:    "You entered a schema, but the rule uses the schema of each configuration. Turn that off, or clear the schema.",
@@ -84,6 +86,7 @@ var chinese = Texts{
 	OwnSchema: "使用各配置自己的 Schema", OwnSchemaHint: "取自配置的 schema 属性（内容为 JSON Schema 时）。",
 	Check: "检查现有配置", SaveAnyway: "仍然强制",
 	NameBad:       "请输入 1 到 128 个字符。",
+	NameTaken:     "已存在名为 %s 的规则，请使用其他名称。",
 	PatternBad:    "请输入 1 到 256 个字符的名称或通配模式，不能包含空格。",
 	SchemaBad:     "不是有效的 JSON Schema，请修正以下错误。",
 	TwoSchemas:    "已填写 Schema，但该规则使用各配置自己的 Schema。请关闭该选项，或清空 Schema。",

@@ -70,3 +70,20 @@ func TestRuleFormsRefuseRecreatedRule(t *testing.T) {
 	s.post(removeRule, stale).is(409, "Another user has changed ports, so it was not deleted")
 	s.get("/console/settings/rules").is(200, "new.yml")
 }
+
+func TestRuleFormNamesATakenNameAndAsksOnlyOnce(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.publish("public", "g", "a.yml", "port: 80800\n", "anna")
+	form := ruleForm("*.yml")
+	form.Set("anyway", s.post(editRule, form).is(409, "Enforce anyway").hiddenValue("anyway"))
+	saved := s.follow(s.post(editRule, form))
+
+	s.post(editRule, ruleForm("a.*")).is(409, "A rule with the name ports exists").hides("Another user", "Enforce anyway")
+	s.post(editRule, saved.form(editRule, "dataId", "a.*")).is(409, "Enforce anyway")
+	s.follow(s.post(editRule, saved.form(editRule, "desc", "Valid ports"))).is(200, "ports")
+
+	edit := formValues(s.get("/console/config/edit?ns=public&group=g&dataId=a.yml"))
+	edit.Set("content", "port: 90900\n")
+	s.post(reviewPath, edit).is(400, "This content breaks the validation rule ports.")
+}

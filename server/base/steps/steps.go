@@ -28,6 +28,8 @@ func Check(percents []int, stepMs int64) error {
 	switch {
 	case n < 2 || n > 10 || percents[0] < 1 || percents[n-1] != 100 || !slices.IsSorted(percents) || len(slices.Compact(slices.Clone(percents))) < n:
 		return fault.New(fault.Invalid, "the steps of a rollout must be 2 to 10 ascending percentages that end with 100, such as 10,50,100")
+	case stepMs == 0:
+		return fault.New(fault.Invalid, "a step of a rollout must take from 1 second to 24 hours; enter a time such as 90s or 5m")
 	case stepMs < 1000 || stepMs > (24*time.Hour).Milliseconds():
 		return fault.New(fault.Invalid, "a step of a rollout takes %d ms, must take from 1 second to 24 hours", stepMs)
 	}

@@ -3,6 +3,7 @@ package editor
 import (
 	"bytes"
 	"errors"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/gofiber/fiber/v2"
@@ -52,7 +53,8 @@ func (v *view) check() error {
 	if ops.IsPlaceholder(content) { // the whole content is secret
 		list, isParsed = nil, true
 	} else if isParsed {
-		list = append(list, textview.RuleProblems(v.Request, k, typ, textview.SchemaOf(v.Request, k), content)...)
+		broken, _ := textview.RuleProblems(v.Request, k, typ, textview.SchemaOf(v.Request, k), content)
+		list = append(list, broken...)
 	}
 	wk := form{key: k, gray: v.Ctx.Query("gray"), base: v.Revision("base"), crlf: v.Ctx.Query("eol") == "crlf", content: content}
 	wk.Type, wk.parsed = typ, parsed
@@ -143,10 +145,11 @@ func (v *view) validate(wk *form) (m formErrors, ok bool) {
 			m.problem = w.UnresolvedConflicts
 		} else if textview.HasErrors(m.problems) {
 			m.problem = i18n.Fill(w.InvalidContent, v.typeName(wk.Type))
-		} else if broken := textview.RuleProblems(v.Request, wk.key, wk.Type, wk.Get(config.FieldSchema), wk.content); len(broken) > 0 {
+		} else {
+			broken, rules := textview.RuleProblems(v.Request, wk.key, wk.Type, wk.Get(config.FieldSchema), wk.content)
 			m.problems = append(m.problems, broken...)
 			if textview.HasErrors(broken) {
-				m.problem = w.BreaksRule
+				m.problem = i18n.Fill(w.BreaksRule, strings.Join(rules, ", "))
 			}
 		}
 	}

@@ -185,7 +185,8 @@ func (v *view) show(status int, r *schema.Rule, problem string, report *schema.R
 
 // digestOf returns a digest of what decides which configurations break a rule.
 func digestOf(r *schema.Rule) string {
-	text := fmt.Sprintf("%q %q %q %q %t", r.Namespaces, r.Group, r.DataID, r.Schema, r.OwnSchema)
+	lines := strings.TrimSpace(strings.ReplaceAll(r.Schema, "\r\n", "\n")) // a form doesn't keep line endings
+	text := fmt.Sprintf("%q %q %q %q %t", r.Namespaces, r.Group, r.DataID, lines, r.OwnSchema)
 	return strconv.FormatUint(xxhash.Sum64String(text), 36)
 }
 
@@ -309,7 +310,12 @@ func (v *view) save() error {
 		return v.show(fiber.StatusBadRequest, &r, text, nil)
 	}
 	onlyCheck := v.Ctx.FormValue("do") == "check"
-	if onlyCheck || r.Enforced && v.Ctx.FormValue("anyway") != digestOf(&r) {
+	saved, _ := v.Ops.Rules.Get(v.Caller(), r.Name)
+	if saved != nil && condition.Version == 0 && !onlyCheck { // before the question about enforcing it
+		return v.refuseChanged(&r)
+	}
+	isAccepted := v.Ctx.FormValue("anyway") == digestOf(&r) || saved != nil && saved.Enforced && digestOf(saved) == digestOf(&r)
+	if onlyCheck || r.Enforced && !isAccepted {
 		report, err := v.Ops.Rules.Scan(v.Ctx.UserContext(), v.Caller(), r, "", 2*scanTime)
 		switch {
 		case fault.KindOf(err) == fault.Denied:
@@ -331,12 +337,21 @@ func (v *view) save() error {
 		return v.show(fiber.StatusBadRequest, &r, v.ErrorText(err), nil)
 	}
 	if fault.CodeOf(err) == schema.CodeChanged {
-		return v.show(fiber.StatusConflict, &r, i18n.Fill(w.Conflict, r.Name), nil)
+		return v.refuseChanged(&r)
 	}
 	if err != nil {
 		return err
 	}
 	return v.Done(editURL(r.Name), i18n.Fill(w.Saved, r.Name), "")
+}
+
+// refuseChanged shows a typed rule again, because its name is taken or another user has changed the stored rule.
+func (v *view) refuseChanged(typed *schema.Rule) error {
+	text := views.TextsIn(v.Words).Conflict
+	if typed.Version == 0 {
+		text = views.TextsIn(v.Words).NameTaken
+	}
+	return v.show(fiber.StatusConflict, typed, i18n.Fill(text, typed.Name), nil)
 }
 
 // remove deletes a rule, unless it has changed since its page was loaded.

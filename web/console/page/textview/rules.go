@@ -1,6 +1,8 @@
 package textview
 
 import (
+	"slices"
+
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/web/console/page"
@@ -26,20 +28,24 @@ func ScriptProblems(r *page.Request, list []format.Problem) []ScriptProblem {
 
 // RuleProblems returns the validation rule violations in a configuration's content. `own` is the configuration's
 // "schema" attribute, "" for the stored one. It returns nil if the user has no access to the configuration.
-func RuleProblems(r *page.Request, k config.Key, typ, own string, content []byte) (list []format.Problem) {
+// `enforced` names the broken rules that refuse the content.
+func RuleProblems(r *page.Request, k config.Key, typ, own string, content []byte) (list []format.Problem, enforced []string) {
 	c := r.Caller()
 	if !r.Ops.Rules.Apply(c, k) {
-		return nil
+		return nil, nil
 	}
 	found, err := r.Ops.Rules.Check(r.Ctx.UserContext(), c, k, typ, own, content)
 	if err != nil {
 		r.Log.Warn("validation failed", "config", k.String(), "error", err)
-		return []format.Problem{{Line: 1, Column: 1, EndColumn: 1, Severity: format.Warning, Text: r.ErrorText(err)}}
+		return []format.Problem{{Line: 1, Column: 1, EndColumn: 1, Severity: format.Warning, Text: r.ErrorText(err)}}, nil
 	}
 	for _, f := range found {
 		list = append(list, f.Problem.Problem)
+		if f.Rule.Enforced && !slices.Contains(enforced, f.Rule.Name) {
+			enforced = append(enforced, f.Rule.Name)
+		}
 	}
-	return list
+	return list, enforced
 }
 
 // SchemaOf returns the "schema" attribute of a configuration, "" if it has none.
