@@ -284,6 +284,24 @@ func (f *PromotedFile) carry(parsed *format.Contents) (err error) {
 	return nil
 }
 
+// summarizeTogether gives the changes of one request a summary that is true of all, because it becomes the request's title. It names
+// no files, because the history of each shows it to users who may not be allowed to view the others.
+func summarizeTogether(changes []ops.Change) {
+	created := 0
+	for i := range changes {
+		if changes[i].IfAbsent {
+			created++
+		}
+	}
+	summary := fmt.Sprintf("Promoted: %d configurations", len(changes))
+	if created > 0 {
+		summary += fmt.Sprintf(", %d of them new", created)
+	}
+	for i := range changes {
+		changes[i].Summary = summary
+	}
+}
+
 func withoutControl(r rune) rune {
 	if unicode.IsControl(r) {
 		return ' '

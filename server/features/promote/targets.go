@@ -390,7 +390,11 @@ func (o *Service) publish(ctx context.Context, c ops.Caller, plan *ReleasePlan, 
 	spread := ops.Spread{Title: r.Comment, PublishMs: r.PublishMs, SkipApproval: r.SkipApproval, Atomic: true}
 	var owners []*ReleaseTarget // owners[i] is the target of spread.Changes[i]
 	for i := range plan.Targets {
-		for _, ch := range plan.Targets[i].changes() {
+		changes := plan.Targets[i].changes()
+		if len(changes) > 1 && !r.SkipApproval && o.ops.Requests.Requires(changes[0].Key.Namespace) {
+			summarizeTogether(changes)
+		}
+		for _, ch := range changes {
 			spread.Changes = append(spread.Changes, ch)
 			owners = append(owners, &plan.Targets[i])
 		}
