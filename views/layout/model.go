@@ -10,6 +10,8 @@ import (
 type Page struct {
 	// AnswersForm means that the page is the response to a POST, which a script replaces in the browser's history.
 	AnswersForm bool
+	// Refusal says why a form of this page was refused, "" for none.
+	Refusal string
 
 	Words *i18n.Words
 	Title string

@@ -38,7 +38,7 @@ func (r *Request) deniedPage(err error) error {
 	return r.errorPage(fiber.StatusForbidden, r.Words.Faults.DeniedTitle, text)
 }
 
-// ErrorPage responds with an error, as JSON if the request asks for it.
+// ErrorPage responds with an error, as JSON if the request asks for it. A refused form gets its own page back; see returnToForm.
 func (r *Request) ErrorPage(status int, text string) error {
 	title := r.Words.Faults.Title
 	if status == fiber.StatusNotFound {
@@ -50,6 +50,9 @@ func (r *Request) ErrorPage(status int, text string) error {
 func (r *Request) errorPage(status int, title, text string) error {
 	if r.WantsJSON() {
 		return r.JSON(status, fiber.Map{"error": text})
+	}
+	if r.returnToForm(status, text) {
+		return nil
 	}
 	return r.RenderStatus(status, errorpage.Page(errorpage.Model{Page: r.Frame(title, ""), Text: text}))
 }

@@ -17,7 +17,10 @@ func (r *Request) Frame(title, section string) layout.Page {
 	p := layout.Page{
 		Words: w, Title: title, Version: r.Version, Theme: theme(r.Ctx), Nonce: r.nonce, ServerMs: strconv.FormatInt(clock.Millis(r.Clock), 10),
 		CSS: static.URL("console.css"), JS: static.URL("console.js"), Icon: static.URL("icon.svg"), Font: static.URL("inter.woff2"),
-		CurrentURL: r.Here(), AnswersForm: r.IsWrite(),
+		CurrentURL: r.Here(), AnswersForm: r.IsWrite() || r.refusal() != nil,
+	}
+	if refused := r.refusal(); refused != nil {
+		p.Refusal = refused.reason
 	}
 	for _, other := range i18n.All {
 		p.Languages = append(p.Languages, layout.Choice{Tag: other.Tag, Name: other.Name, Href: r.preferenceURL("lang", other.Tag), Current: other == w})
@@ -49,7 +52,7 @@ func (r *Request) Frame(title, section string) layout.Page {
 	r.addMenu(&p, r.section(section))
 	r.addNamespaceLinks(&p)
 	_, offset := r.Local(r.Now.UnixMilli()).Zone()
-	if p.Zone = offsetName(offset); !r.IsWrite() {
+	if p.Zone = offsetName(offset); !p.AnswersForm {
 		p.ZoneOffset = strconv.Itoa(offset / 60)
 	}
 	p.Help = helpURL(r.Ctx.Path(), section)

@@ -10,6 +10,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/static"
+	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/layout"
 	"github.com/nacre-server/nacre/web/mount"
 )
@@ -35,8 +36,14 @@ func (r *Request) Render(view templ.Component) error {
 		return r.SendFile(r.File)
 	}
 	var b bytes.Buffer
-	if err := view.Render(layout.WithNotices(r.Ctx.UserContext(), r.Notices), &b); err != nil {
+	ctx := components.WithFormPage(layout.WithNotices(r.Ctx.UserContext(), r.Notices), r.addressOfAnswer())
+	if err := view.Render(ctx, &b); err != nil {
 		return err
+	}
+	if refused := r.refusal(); refused != nil {
+		if err := refused.refill(&b); err != nil {
+			return err
+		}
 	}
 	r.Ctx.Set(fiber.HeaderVary, "Accept-Language, Cookie")
 	r.Ctx.Set(fiber.HeaderContentType, "text/html; charset=utf-8")

@@ -43,7 +43,7 @@ type Section struct {
 	Routes func(*Router)
 }
 
-// Handler handles a request. If it returns an error, an error page is shown.
+// Handler handles a request. If it returns an error, the user gets an error page or, for a form, its page with the reason.
 type Handler func(*Request) error
 
 // With adapts the methods of a section's view type to handlers. For each request, it calls `view` to create the
@@ -80,7 +80,8 @@ func (r *Router) For(a Access) *Router { return &Router{Server: r.Server, routes
 // Get registers a page.
 func (r *Router) Get(path string, h Handler) {
 	r.registered = append(r.registered, Route{fiber.MethodGet, path, r.access})
-	r.routes.Get(path, r.handler(r.access, h))
+	r.pages[path] = r.handler(r.access, h)
+	r.routes.Get(path, r.pages[path])
 }
 
 // Post registers the target of a form.

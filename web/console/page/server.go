@@ -65,6 +65,8 @@ type Server struct {
 	SignIn     Handler
 	sections   []*Section
 	registered []Route
+	// pages has the handlers of GET requests, by their path.
+	pages map[string]fiber.Handler
 
 	announcementLog rate.Sometimes
 }
@@ -72,7 +74,7 @@ type Server struct {
 // Register adds the routes of all sections to r, which must be the root router, and returns them. The navigation
 // lists the sections in the given order.
 func Register(r fiber.Router, d Deps, signIn Handler, sections ...*Section) []Route {
-	s := &Server{Deps: d, SignIn: signIn, sections: sections}
+	s := &Server{Deps: d, SignIn: signIn, sections: sections, pages: make(map[string]fiber.Handler)}
 	r.Get(static.Prefix+":name", serveStatic)
 	r.Get("/console/standing", s.serveStatus)
 	if d.Settings.AnnouncementFile != "" {

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/gofiber/fiber/v2"
+
+	"github.com/nacre-server/nacre/views/components"
 )
 
 // paramForm is the query parameter with the ID of a kept form.
@@ -60,7 +62,7 @@ func (r *Request) Stashed(name string) ([]byte, error) {
 	return c.Open(nil, nil, sealed, []byte(name))
 }
 
-// Form returns a copy of the submitted fields, without the CSRF token.
+// Form returns a copy of the submitted fields, without the CSRF token and the address of the form's page.
 func (r *Request) Form() url.Values {
 	fields := url.Values{}
 	for name, value := range r.Ctx.Context().PostArgs().All() {
@@ -70,6 +72,7 @@ func (r *Request) Form() url.Values {
 		maps.Copy(fields, form.Value)
 	}
 	fields.Del("csrf")
+	fields.Del(components.FieldFormPage)
 	return fields
 }
 
