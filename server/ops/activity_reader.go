@@ -70,6 +70,18 @@ func (r RowReader) Changes(ctx context.Context, at config.ChangePosition, size, 
 	return rows, next, read, err
 }
 
+// Versions is like Changes, but merges nothing: each file of a change set, and each step of a canary, is a version of its own.
+// The batch can be empty although more follow.
+func (r RowReader) Versions(ctx context.Context, at config.ChangePosition, size int) (list []Version, next config.ChangePosition, _ error) {
+	part := *r.s
+	part.Before = at
+	rows, next, err := r.o.changeRows(ctx, &part, size)
+	for i := range rows {
+		list = append(list, rows[i].Changes...)
+	}
+	return list, next, err
+}
+
 // completeSets adds the changes that lack the required text to the rows of change sets. It returns the position at which
 // reading continues, which is `next` unless a set extends beyond it.
 func (r RowReader) completeSets(ctx context.Context, rows []ActivityRow, next config.ChangePosition) (config.ChangePosition, error) {

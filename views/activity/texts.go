@@ -8,6 +8,9 @@ type Texts struct {
 	Changes, Incidents, Instances, Clients             string
 	Requests, Rollouts, Nodes                          string
 	Around, Since                                      string // time
+	Export, ExportHint, OnlyChanges                    string
+	ExportFailed                                       string // reason
+	ExportStarts                                       string // time
 	From, To, Now, Apply                               string
 	BadTime                                            string // text
 	BadPeriod                                          string
@@ -75,7 +78,11 @@ var english = Texts{
 	Changes: "Changes", Incidents: "Incidents", Instances: "Instances", Clients: "Clients", Requests: "Approvals", Rollouts: "Rollouts", Nodes: "Nodes",
 	Around: "Around %s", Since: "Since %s",
 	From: "From", To: "To", Now: "Now", Apply: "Show time range",
-	BadTime: "“%s” is not a time. Enter a time such as 14:05 or 2026-12-27 14:05.", BadPeriod: "The start must be before the end.",
+	Export: "Export CSV", ExportHint: "All changes of configurations that match the filter and the time range.",
+	OnlyChanges:  "The export lists only changes of configurations. Select all kinds, or changes.",
+	ExportFailed: "This file is incomplete, and lacks older changes: %s",
+	ExportStarts: "Changes before %s may be missing, because they are older than the history's retention.",
+	BadTime:      "“%s” is not a time. Enter a time such as 14:05 or 2026-12-27 14:05.", BadPeriod: "The start must be before the end.",
 	Live: "Live", Paused: "Paused", Lost: "Disconnected since %s. Reconnecting…", Ended: "You are signed out or no longer have access. Last update: %s.",
 	Searched: "Searched back to %s.",
 	None:     "No activity yet", Pages: "Pages", Newest: "Show newest", Older: "Show older",
@@ -150,7 +157,11 @@ var chinese = Texts{
 	Changes: "变更", Incidents: "异常事件", Instances: "实例", Clients: "客户端", Requests: "审批", Rollouts: "分批发布", Nodes: "节点",
 	Around: "%s 前后", Since: "%s 至今",
 	From: "开始时间", To: "结束时间", Now: "现在", Apply: "查看该时间段",
-	BadTime: "“%s”不是有效的时间，请输入 14:05 或 2026-12-27 14:05 这样的格式。", BadPeriod: "开始时间必须早于结束时间。",
+	Export: "导出 CSV", ExportHint: "符合筛选条件和时间范围的全部配置变更。",
+	OnlyChanges:  "导出只包含配置变更，请选择全部类型或变更。",
+	ExportFailed: "此文件不完整，缺少更早的变更：%s",
+	ExportStarts: "%s 之前的变更已超过历史保留期，可能缺失。",
+	BadTime:      "“%s”不是有效的时间，请输入 14:05 或 2026-12-27 14:05 这样的格式。", BadPeriod: "开始时间必须早于结束时间。",
 	Live: "实时", Paused: "已暂停", Lost: "自 %s 起连接中断，正在重新连接…", Ended: "您已退出登录，或不再有权查看。最后更新：%s。",
 	Searched: "已搜索至 %s。",
 	None:     "还没有动态", Pages: "分页", Newest: "查看最新", Older: "查看更早",

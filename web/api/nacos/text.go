@@ -6,6 +6,8 @@
 package nacos
 
 import (
+	"encoding/csv"
+	"io"
 	"strings"
 	"time"
 	"unsafe"
@@ -32,6 +34,24 @@ func NoFormula(s string) string {
 	}
 	return s
 }
+
+// Sheet writes a CSV file for a spreadsheet.
+type Sheet struct{ out *csv.Writer }
+
+// NewSheet returns a Sheet that writes to w. It doesn't report the errors of w.
+func NewSheet(w io.Writer) Sheet { return Sheet{csv.NewWriter(w)} }
+
+// Row writes a row in which no cell is a formula.
+func (s Sheet) Row(cells ...string) {
+	row := make([]string, len(cells))
+	for i, cell := range cells {
+		row[i] = NoFormula(cell)
+	}
+	_ = s.out.Write(row)
+}
+
+// Flush passes the buffered rows on.
+func (s Sheet) Flush() { s.out.Flush() }
 
 // LabelPart converts text for use in a Prometheus label name: everything except ASCII letters and digits
 // becomes _. The result may start with a digit, which a label name must not.

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"cmp"
 	"context"
-	"encoding/csv"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -137,23 +136,19 @@ func (a *api) exportAudit(c *fiber.Ctx, f audit.Filter, page clusterquery.AuditP
 }
 
 func writeAudit(ctx context.Context, w *bufio.Writer, nodes ops.Nodes, by ops.Caller, f audit.Filter, page clusterquery.AuditPage, format string, atMs int64) (err error) {
-	sheet, lines, unreached := csv.NewWriter(w), json.NewEncoder(w), make(map[string]auditLine)
+	sheet, lines, unreached := nacos.NewSheet(w), json.NewEncoder(w), make(map[string]auditLine)
 	write := func(l auditLine) {
 		if format != "csv" {
 			_ = lines.Encode(l) // the next flush reports write errors, also for CSV
 			return
 		}
-		row := []string{
+		sheet.Row(
 			time.UnixMilli(l.AtMs).UTC().Format("2006-01-02T15:04:05.000Z"), l.Node, strconv.FormatUint(l.Seq, 10), l.User, l.From, l.Via, l.Action, l.Namespace, l.Group, l.Name, l.Part,
 			l.Result, l.Why, strconv.FormatUint(l.Revision, 10), l.Chain, l.Token,
-		}
-		for i := range row {
-			row[i] = nacos.NoFormula(row[i])
-		}
-		_ = sheet.Write(row)
+		)
 	}
 	if format == "csv" {
-		_ = sheet.Write(auditSheet)
+		sheet.Row(auditSheet...)
 	}
 	for {
 		for i := range page.Rows {

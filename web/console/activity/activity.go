@@ -9,6 +9,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/timeline"
 	"github.com/nacre-server/nacre/server/features/applications"
 	"github.com/nacre-server/nacre/server/ops"
@@ -35,12 +36,39 @@ var Section = page.Section{
 }
 
 func show(r *page.Request) error {
+	if r.Ctx.Query("export") != "" {
+		return page.Download(export)(r)
+	}
 	p, redirect, err := activityview.Panel(r)
 	if err != nil {
 		return err
 	} else if redirect != "" {
 		return r.Redirect(redirect)
 	}
+	return render(r, p)
+}
+
+// export sends the changes that the filters select. If these are invalid, it shows the page with the reason.
+func export(r *page.Request) error {
+	file, err := activityview.Export(r.Lasting())
+	if fault.KindOf(err) == fault.Invalid {
+		p, _, panelErr := activityview.Panel(r)
+		if panelErr != nil {
+			return panelErr
+		}
+		p.Problem = r.ErrorText(err)
+		r.Ctx.Status(fiber.StatusBadRequest)
+		return render(r, p)
+	}
+	if err != nil {
+		return err
+	}
+	r.Ctx.Set(fiber.HeaderContentType, "text/csv; charset=utf-8")
+	r.Ctx.Set(fiber.HeaderContentDisposition, "attachment; filename=nacre-changes-"+r.Now.UTC().Format("20060102-150405")+".csv")
+	return r.Ctx.SendStream(file)
+}
+
+func render(r *page.Request, p views.Panel) error {
 	if p.IsWall && p.Problem == "" {
 		p.Problem = unreachableText(r)
 	}

@@ -27,6 +27,15 @@ func (r *Request) SendFile(f *File) error {
 	})(r)
 }
 
+// Lasting returns a copy of a GET request that may outlive its handler, to produce a long download. Its context ends when the server
+// shuts down.
+func (r *Request) Lasting() *Request {
+	lasting := *r
+	lasting.Ctx = r.get(r.Here())
+	lasting.Ctx.SetUserContext(r.Draining)
+	return &lasting
+}
+
 // Download guards a handler that sends a file. A link on another site only leads to a page with a button.
 func Download(serve Handler) Handler {
 	return func(r *Request) error {

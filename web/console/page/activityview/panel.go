@@ -52,16 +52,11 @@ type panel struct {
 // Panel returns the activity that the request's parameters select.
 // It returns a `redirect` instead if a time was typed, so that the address means the same in every time zone.
 func Panel(r *page.Request) (_ views.Panel, redirect string, _ error) {
-	w, q, fixed := views.TextsIn(r.Words), ops.ActivityQuery{Namespace: r.Scope()}, r.ScopeQuery()
-	p := &panel{
-		builder: newBuilder(r), Panel: views.Panel{Texts: w, Parts: &r.Words.Parts},
-		query: q, filters: maps.Clone(fixed), period: url.Values{},
-	}
+	p, fixed := newPanel(r), r.ScopeQuery()
 	if r.CanWrite(auth.Resource{Namespace: r.Namespace, Kind: auth.Configs}) {
 		p.RollBackAll = page.PathRollBack + "?" + url.Values{"ns": {r.Namespace}}.Encode()
 	}
 	p.IsWall = r.Ctx.Query("wall") != ""
-	p.readFilters()
 	if p.IsWall {
 		p.WallHref = p.address()
 	} else {
@@ -87,6 +82,16 @@ func Panel(r *page.Request) (_ views.Panel, redirect string, _ error) {
 		r.Ctx.Status(fiber.StatusBadRequest)
 	}
 	return p.Panel, "", err
+}
+
+// newPanel returns an empty panel with the filters of the request.
+func newPanel(r *page.Request) *panel {
+	p := &panel{
+		builder: newBuilder(r), Panel: views.Panel{Texts: views.TextsIn(r.Words), Parts: &r.Words.Parts},
+		query: ops.ActivityQuery{Namespace: r.Scope()}, filters: r.ScopeQuery(), period: url.Values{},
+	}
+	p.readFilters()
+	return p
 }
 
 // address returns the address of the page with its filters and more parameters.
@@ -134,6 +139,9 @@ func (p *panel) readPeriod() (typed bool) {
 			return 0
 		} else if err != nil {
 			ms, _ = p.ParseTime(text)
+			if _, err := time.Parse(time.DateOnly, text); err == nil && name == "to" { // a range of days includes its last one
+				ms = p.Local(ms).AddDate(0, 0, 1).UnixMilli()
+			}
 			typed = true
 		}
 		if ms < latestMs/100 || ms > latestMs { // a small number is a typing error
