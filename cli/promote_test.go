@@ -160,7 +160,7 @@ func TestPromoteChecksPreviewsAndNamesWhatItLeaves(t *testing.T) {
 		t.Errorf("it advises a flag that was given:\n%s", out)
 	}
 	s.do("set -n test a.yaml x=5 sms.password=n3w-secret sms.url=http://10.0.0.7, set -n prod a.yaml z=9")
-	want(4, "--check", "3 pending", "decide: has a secret", "decide: address that the target doesn't use", "hot fix")
+	want(4, "--check", "3 pending", "decide: has a secret", "decide: address that the target doesn't use", "changed only in the target")
 	want(4, "--dry-run --diff --key x", "-x: 3", "+x: 5")
 	want(3, "--key y", "y is not pending")
 	want(3, "none.yaml", "not found")
@@ -181,7 +181,7 @@ func TestPromoteChecksPreviewsAndNamesWhatItLeaves(t *testing.T) {
 	s.do("promote --to prod --unkeep sms, promote --to prod --include sms")
 	s.has("prod", "a.yaml", "x: 5\nz: 9\n")
 	s.do("promote --from prod --to test --key z")
-	if out := want(0, "--check"); strings.Contains(out, "hot fix") {
+	if out := want(0, "--check"); strings.Contains(out, "changed only in the target") {
 		t.Errorf("the hot fix is still listed: %s", out)
 	}
 	s.shell.Want(1, clitest.Words("promote --to test"), "no stage is known before test")

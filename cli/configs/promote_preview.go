@@ -203,7 +203,7 @@ func describeStageChange(ch *apitypes.StageChange) string {
 
 var (
 	stateTexts = map[string]string{
-		"own": "own value", "undone": "undone in the target", "hotFix": "hot fix in the target", "lasting": "lasting difference",
+		"own": "own value", "undone": "undone in the target", "hotFix": "changed only in the target", "lasting": "lasting difference",
 		"missing": "missing in the target", "kept": "kept", "unknown": "the content is secret",
 	}
 	leftChangeTexts = map[string]string{

@@ -104,7 +104,8 @@ var english = Texts{
 	DeletedMany:   "Deleted %s configuration{|s}. You can restore them under Deleted configurations.", DeletedNone: "The selected configurations were already deleted.",
 	Omitted: "%s of the selected configurations excluded: no write permission.",
 
-	CloneTitle: "Copy %s configuration{|s}", CloneTitleOne: "Copy configuration", CloneText: "Copies the content, format, description, tags, application and owner, and the secrets that you may read. Canaries are not copied.",
+	CloneTitle: "Copy %s configuration{|s}", CloneTitleOne: "Copy configuration", CloneText: "Copies the content, format, description, tags, application and owner, and the secrets that you may read. Canaries are not copied. " +
+		"To fill a stage, use Promote instead, which asks for its own hosts and passwords.",
 	CloneNoTarget: "Select a target namespace.", CloneButton: "Copy",
 	CloneInEditor: "Open in editor",
 	CloneTwice:    "Same name as another copy",
@@ -165,7 +166,8 @@ var chinese = Texts{
 	DeletedMany:   "已删除 %s 个配置。可在“已删除的配置”中恢复。", DeletedNone: "所选配置此前已被删除。",
 	Omitted: "所选配置中有 %s 个未列出：您没有修改权限。",
 
-	CloneTitle: "复制 %s 个配置", CloneTitleOne: "复制配置", CloneText: "复制内容（含有权读取的敏感值）、格式、描述、标签、归属应用和负责团队，不复制灰度版本。",
+	CloneTitle: "复制 %s 个配置", CloneTitleOne: "复制配置", CloneText: "复制内容（含有权读取的敏感值）、格式、描述、标签、归属应用和负责团队，不复制灰度版本。" +
+		"要填充一个环境，请改用“同步”，它会询问该环境自己的地址和密码。",
 	CloneNoTarget: "请选择目标命名空间。", CloneButton: "复制",
 	CloneInEditor: "在编辑器中打开",
 	CloneTwice:    "与其他复制的配置重名",

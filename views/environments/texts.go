@@ -101,7 +101,7 @@ func TextsIn(w *i18n.Words) *Texts { return texts.In(w) }
 var english = Texts{
 	Title: "Pending changes", Source: "Source", Target: "Target", Filter: "Data ID or key", App: "Application", Order: "Order of stages",
 	NoStages: "Only one stage", NoStagesText: "Create a namespace for each stage, such as Test and Production, to promote changes between them.", NoStagesButton: "Create namespace",
-	NotYet: "Changed in %s, not yet in %s", HotFixes: "Hot fixes in %s that %s lacks", Nothing: "No change in %s is waiting for %s.", NoMatches: "No pending change matches the filter.",
+	NotYet: "Changed in %s, not yet in %s", HotFixes: "Changes made in %s that %s lacks", Nothing: "No change in %s is waiting for %s.", NoMatches: "No pending change matches the filter.",
 	PendingCount: "%s change{|s} {is|are} pending from %s to %s.",
 	Secrets:      "Hidden values, deleted configurations and the order of keys are not compared.",
 	Undone:       "Undone in %s", OnlyIn: "Only in %s",
@@ -118,8 +118,8 @@ var english = Texts{
 	Unkeep: "Stop keeping", UnkeptDone: "The change is pending again.",
 	KeepStale: "The configuration changed in the meantime, so nothing was saved. Review the differences again.",
 
-	NoticeNext: "Not yet in %s:", NoticePrevious: "Pending from %s:", NoticeBack: "Hot fix that %s lacks:",
-	NoticeFixed: "Hot fix in %s:", TimedOut: "Pending changes are not known yet.",
+	NoticeNext: "Not yet in %s:", NoticePrevious: "Pending from %s:", NoticeBack: "Changed here, but not in %s:",
+	NoticeFixed: "Changed only in %s:", TimedOut: "Pending changes are not known yet.",
 	ViewPending: "View changes",
 
 	ReviewLead:    "Only the included keys change.",
@@ -198,7 +198,7 @@ var english = Texts{
 	Tab:        "Keys", Key: "Key", KeyFilter: "Key or value", AllKeys: "All keys", Differences: "Differences",
 	NotSet: "Not set", NoFile: "No configuration", NoKeys: "No keys", SecretFile: "Secret content",
 	NoKeysText: "Keys are listed for valid YAML, properties, JSON and TOML that isn't secret as a whole.", NoMatchingKeys: "No matching keys",
-	PendingCell: "Pending", HotFixCell: "Hot fix", UndoneCell: "Undone",
+	PendingCell: "Pending", HotFixCell: "Changed only here", UndoneCell: "Undone",
 	CellLabel:    "%s in %s",
 	CellConflict: "%s was changed to “%s” while you were editing it. Press Esc in its cell to keep that value.",
 	Overwrite:    "Overwrite %s, which was changed meanwhile", RemovedKey: "a removed key",
@@ -214,7 +214,7 @@ var english = Texts{
 var chinese = Texts{
 	Title: "待同步的变更", Source: "源环境", Target: "目标环境", Filter: "Data ID 或配置项", App: "应用", Order: "环境顺序",
 	NoStages: "只有一个环境", NoStagesText: "为每个环境（如测试、生产）各建一个命名空间，即可在其间同步变更。", NoStagesButton: "新建命名空间",
-	NotYet: "已在 %s 变更，尚未同步到 %s", HotFixes: "%s 中的紧急修复，%s 尚未包含", Nothing: "%s 没有待同步到 %s 的变更。", NoMatches: "没有匹配的待同步变更。",
+	NotYet: "已在 %s 变更，尚未同步到 %s", HotFixes: "在 %s 中所做的变更，%s 尚未包含", Nothing: "%s 没有待同步到 %s 的变更。", NoMatches: "没有匹配的待同步变更。",
 	PendingCount: "有 %s 个变更待从 %s 同步到 %s。",
 	Secrets:      "隐藏的值、已删除的配置和配置项的顺序不参与对比。",
 	Undone:       "已在 %s 撤销", OnlyIn: "仅存在于 %s",
@@ -231,8 +231,8 @@ var chinese = Texts{
 	Unkeep: "取消保留", UnkeptDone: "该变更已恢复为待同步。",
 	KeepStale: "配置在此期间已变更，未保存任何内容。请重新查看差异。",
 
-	NoticeNext: "尚未同步到 %s：", NoticePrevious: "%s 有待同步的变更：", NoticeBack: "%s 尚未包含的紧急修复：",
-	NoticeFixed: "%s 中的紧急修复：", TimedOut: "暂时无法确定待同步的变更。",
+	NoticeNext: "尚未同步到 %s：", NoticePrevious: "%s 有待同步的变更：", NoticeBack: "已在此处变更，%s 尚未包含：",
+	NoticeFixed: "仅在 %s 中变更：", TimedOut: "暂时无法确定待同步的变更。",
 	ViewPending: "查看变更",
 
 	ReviewLead:    "只修改选为“包含”的配置项。",
@@ -311,7 +311,7 @@ var chinese = Texts{
 	Tab:        "配置项", Key: "配置项", KeyFilter: "配置项或值", AllKeys: "全部配置项", Differences: "差异",
 	NotSet: "未设置", NoFile: "没有该配置", NoKeys: "没有配置项", SecretFile: "内容保密",
 	NoKeysText: "仅列出格式正确且未整体保密的 YAML、Properties、JSON 和 TOML 的配置项。", NoMatchingKeys: "没有匹配的配置项",
-	PendingCell: "待同步", HotFixCell: "紧急修复", UndoneCell: "已撤销",
+	PendingCell: "待同步", HotFixCell: "仅在此处变更", UndoneCell: "已撤销",
 	CellLabel:    "%s（%s 环境）",
 	CellConflict: "%s在您编辑期间已被改为“%s”。在该单元格中按 Esc 可保留该值。",
 	Overwrite:    "覆盖在此期间已被修改的 %s", RemovedKey: "已删除的配置项",

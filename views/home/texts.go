@@ -77,7 +77,7 @@ var texts = i18n.Add(&Texts{
 	NeedsUpdate:    "Stale, needs an update",
 	AwaitsApproval: "Waiting for approval",
 	Pending:        "%s in %s",
-	HotFixes:       "%s hot fix{|es} in %s",
+	HotFixes:       "%s change{|s} made only in %s",
 	NotYetIn:       "Not yet in %s",
 	NotCompared:    "Too many configurations to compare here",
 }, &Texts{
@@ -132,7 +132,7 @@ var texts = i18n.Add(&Texts{
 	NeedsUpdate:    "已过期，需要更新",
 	AwaitsApproval: "等待审批",
 	Pending:        "%s（%s）",
-	HotFixes:       "%s 个紧急修复（%s）",
+	HotFixes:       "%s 个变更仅在 %s 中",
 	NotYetIn:       "尚未同步到 %s",
 	NotCompared:    "配置过多，无法在此对比",
 })

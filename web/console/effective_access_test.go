@@ -164,7 +164,7 @@ func TestUserPageSaysThatOpenServerLetsAnyoneWrite(t *testing.T) {
 	s.post("/console/settings/namespaces", fields("id", "prod", "name", "prod")).is(303)
 	const warning = "While authentication is off, anyone who reaches the API can read and change all configurations and services"
 	for address, sentence := range map[string]string{
-		usersPage:                      "1 of 2 users can edit production in the console",
+		usersPage:                      "1 of 2 users can edit production configurations in the console",
 		usersPage + "/user?user=carol": "Has no permission in any namespace. Permissions apply only in the console.",
 	} {
 		body := s.get(address).is(200, warning, sentence, "restart the server without auth: off").body

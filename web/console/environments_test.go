@@ -223,13 +223,13 @@ func TestHotFixGoesBackAndValuesCanBeKept(t *testing.T) {
 	s := stagedSite(t)
 	s.publish("prod", "g", "order.yml", payment("prod", 3, 30), "bob")
 	s.publish("test", "g", "payment.yml", payment("test", 5, 10), "bob")
-	list := s.get(pathPending).is(200, "Hot fixes in Production that Test lacks 1 order.yml timeout 10 → 30")
-	s.get(page.ConfigURL(staged("test", "order.yml"), page.TabContent)).is(200, "Hot fix in Production: timeout")
+	list := s.get(pathPending).is(200, "Changes made in Production that Test lacks 1 order.yml timeout 10 → 30")
+	s.get(page.ConfigURL(staged("test", "order.yml"), page.TabContent)).is(200, "Changed only in Production: timeout")
 	s.post(page.PathPromote, s.get(list.link("Promote to Test")).form(page.PathPromote)).is(303)
 	s.wantContent(t, staged("test", "order.yml"), payment("test", 3, 30))
 
 	name, value := list.labeled("Keep Production's value: retries")
-	list = s.follow(s.post(pathKeep, list.form(pathKeep, name, value))).is(200, "No change in Test is waiting", "Kept until the next change").hides("Hot fixes")
+	list = s.follow(s.post(pathKeep, list.form(pathKeep, name, value))).is(200, "No change in Test is waiting", "Kept until the next change").hides("Changes made in Production")
 	name, value = list.labeled("Stop keeping: retries")
 	s.follow(s.post(pathKeep, list.form(pathKeep, name, value))).is(200, "1 change is pending").hides("Kept until")
 }

@@ -44,17 +44,18 @@ func TestListsSayWhoCanEditProduction(t *testing.T) {
 	s.post(usersPage, fields("name", "carl", "password", password, "role", "guests")).is(303)
 	s.permit("team", "p*:pay:config/*=vw", "prod:*:naming/*=r")
 	s.permit("guests", "*:*:lock/*=rw")
+	s.permit("guests", "prod:*:naming/cart=rw") // as an application that only registers itself
 
-	s.get(usersPage).is(200, "2 of 4 users can edit production, 2 of them without two-factor login.",
-		"anna Can edit 1 of 3 namespaces, and view 1 View , secrets hidden Off No session",
+	s.get(usersPage).is(200, "2 of 4 users can edit production configurations, 2 of them without two-factor login.",
+		"anna Can edit 1 of 3 namespaces, and view 1 View , secrets hidden Off Not signed in",
 		"ben Can edit 2 of 3 namespaces, only in part Edit in part , secrets hidden team Off",
-		"carl Has no permission in any namespace None guests",
+		"carl Can edit 1 of 3 namespaces, only in part",
 		"nacos you Administrator Edit , with secrets ROLE_ADMIN").hides("dev-editor")
-	s.get(usersPage+"?q=team").is(200, "2 of 4 users can edit production", "ben").hides("anna")
+	s.get(usersPage+"?q=team").is(200, "2 of 4 users can edit production configurations", "ben").hides("anna")
 	s.get(usersPage+"?q=dev-editor").is(200, "anna").hides("ben")
 	s.get(usersPage+"?q=editor").is(200, "No matching users")
 
-	roles := s.get(rolesPage).is(200, "2 of 3 roles can edit production.", "Edit in part , secrets hidden ben")
+	roles := s.get(rolesPage).is(200, "2 of 3 roles can edit production configurations.", "Edit in part , secrets hidden ben")
 	roles.hides("dev-editor", "prod-viewer")
 	s.get(roles.link("Show generated roles")).is(200, "2 of 3 roles", "dev-editor generated Can edit 1 of 3 namespaces None anna")
 	anna := s.get(usersPage+"/user?user=anna").is(200, "Roles 0").hides("dev-editor")
@@ -77,7 +78,7 @@ func TestPermissionsForMissingNamespacesCount(t *testing.T) {
 	s.post(usersPage, fields("name", "anna", "password", password, "access-dev", "rw", "access-old-prod", "rw")).is(303)
 	s.member(t, "ben", "team-*:*:*", "r")
 	s.get(usersPage+"/user?user=anna").is(200, "Can edit 2 of 4 namespaces, including production.", "old-prod PROD Deleted or never created")
-	s.get(usersPage).is(200, "2 of 3 users can edit production", "anna Can edit 2 of 4 namespaces Edit , with secrets",
+	s.get(usersPage).is(200, "2 of 3 users can edit production configurations", "anna Can edit 2 of 4 namespaces Edit , with secrets",
 		"ben Can view 1 of 4 namespaces None")
 
 	created := s.follow(s.post("/console/settings/namespaces", fields("id", "old-prod", "name", "Dev")))

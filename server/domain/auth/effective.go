@@ -130,6 +130,12 @@ func (s PermissionSet) Reach(namespace string) Reach {
 	return r
 }
 
+// EditsConfigs reports whether the set allows changing any configuration of a namespace. An application that only registers its
+// instances there doesn't.
+func (s PermissionSet) EditsConfigs(namespace string) bool {
+	return slices.ContainsFunc(s.In(namespace), func(p Permission) bool { return p.Allows(Write, Configs) && p.overlaps(namespace, Configs) })
+}
+
 func (p Permission) overlaps(namespace string, kind Kind) bool {
 	var buf [256]byte
 	t := Resource{Namespace: namespace, Kind: kind}.matchTarget(buf[:0])

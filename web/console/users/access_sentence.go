@@ -72,7 +72,7 @@ func (s *summarizer) inProduction(set auth.PermissionSet) (highest auth.Reach) {
 }
 
 func (s *summarizer) editsProduction(set auth.PermissionSet) bool {
-	return strings.Contains(s.inProduction(set).Somewhere, auth.Write)
+	return slices.ContainsFunc(s.production, set.EditsConfigs)
 }
 
 // tally counts the namespaces in which an action is allowed at least in a part, and those in which it is allowed only in a part.

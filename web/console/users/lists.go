@@ -53,7 +53,8 @@ func (v *view) showUsers() error {
 	return v.Render(views.ListPage(m))
 }
 
-// usersSentence says how many users can edit production, or without production how many exist, and how many of them lack a second factor.
+// usersSentence says how many users can edit configurations in production, or without production how many exist, and how many of
+// them lack a second factor.
 func (v *view) usersSentence(hasProduction bool, counted, unprotected, total int) []components.State {
 	w := views.TextsIn(v.Words)
 	lead := i18n.Fill(w.UserCount, v.Count(total))
