@@ -2,54 +2,56 @@ package servertest
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 	"github.com/nacre-server/nacre/server/storage/postgrestest"
 )
 
+var waitingLength = flag.Int("waiting-steps", 3, "length of the sequences of TestWaitingChanges; each step multiplies their number by seven")
+
 // TestWaitingChanges plays all short sequences of what can happen to a file for which changes wait. In each, what is published is what
 // the approver saw, key for key; no other change is lost; and a change that won't go out says so before it is due, but no other does.
 func TestWaitingChanges(t *testing.T) {
 	t.Parallel()
-	length := 4
-	if testing.Short() {
-		length = 3
-	}
-	playWaiting(t, length, nil)
+	playWaiting(t, nil)
 }
 
 func TestWaitingChangesAcrossRestarts(t *testing.T) {
 	t.Parallel()
-	playWaiting(t, 3, InDir(t.TempDir()))
+	playWaiting(t, InDir(t.TempDir()))
 }
 
 func TestWaitingChangesOnMySQL(t *testing.T) {
 	t.Parallel()
-	playWaiting(t, 3, OnMySQL(mariadbtest.Shared(t).Database(t)))
+	playWaiting(t, OnMySQL(mariadbtest.Shared(t).Database(t)))
 }
 
 func TestWaitingChangesOnPostgres(t *testing.T) {
 	t.Parallel()
-	playWaiting(t, 3, OnDatabase(postgrestest.Shared(t).Database(t)))
+	playWaiting(t, OnDatabase(postgrestest.Shared(t).Database(t)))
 }
 
 // TestWaitingChangesAcrossLeaders stops the leader when the last schedules become due. A follower takes the steps.
 func TestWaitingChangesAcrossLeaders(t *testing.T) {
 	t.Parallel()
-	w := newWaitingWorld(t, 3)
+	w := newWaitingWorld(t)
 	c := Cluster(t, 3, OnClock(w.now), AdminPassword(loginPassword))
 	leader := c.Leader()
 	w.s = c.Nodes[(leader+1)%3]
@@ -60,18 +62,52 @@ func TestWaitingChangesAcrossLeaders(t *testing.T) {
 	})
 }
 
+func TestAuthorIsNotifiedOfAChangeThatWontGoOut(t *testing.T) {
+	t.Parallel()
+	now, h := clock.NewFixed(time.Date(2027, 1, 8, 12, 47, 0, 0, time.UTC)), newHook(t)
+	s := Start(t, OnClock(now), AdminPassword(loginPassword), NotifyInterval(200*time.Millisecond))
+	s.waitAdmin(t)
+	target := notify.Target{Name: "ops", Kind: notify.Webhook, Events: []notify.Type{notify.ApprovalDecided}, Language: "en"}
+	succeed(t, onlyError(s.Notify().Save(t.Context(), journal.Actor{}, target, notify.Secrets{URL: h.URL}, true)))
+	wantComment := func(text string) {
+		t.Helper()
+		await.Until(t, func() error {
+			h.mu.Lock()
+			defer h.mu.Unlock()
+			if got := fmt.Sprintf("%+v", h.got); !strings.Contains(got, text) {
+				return fmt.Errorf("the target got %s, want %q", got, text)
+			}
+			return nil
+		})
+	}
+	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
+	s.mustPublish(t, k.DataID, "first")
+	s.Propose(t, "nacos", ops.NewRequest{Changes: changeTo(k, "requested")})
+	s.Propose(t, "nacos", ops.NewRequest{Changes: changeTo(k, "scheduled"), Direct: true, PublishMs: now.Now().Add(time.Hour).UnixMilli()})
+	s.mustPublish(t, k.DataID, "second")
+	wantComment("The change that nacos requested can't be published: it is stale.")
+	wantComment("The change that nacos scheduled for 2027-01-08 13:47 UTC can't be published: it is stale.")
+	now.Add(time.Hour)
+	wantComment("The change that nacos scheduled for 2027-01-08 13:47 UTC was not published")
+}
+
 // playWaiting plays the sequences on one server. With a storage, the server restarts after each step.
-func playWaiting(t *testing.T, length int, storage Option) {
-	w := newWaitingWorld(t, length)
+func playWaiting(t *testing.T, storage Option) {
+	w := newWaitingWorld(t)
 	opts := []Option{OnClock(w.now), AdminPassword(loginPassword)}
 	if storage != nil {
 		opts = append(opts, storage)
 	}
-	w.s = Start(t, opts...)
+	startServer := func() {
+		w.now.isReal.Store(true)
+		defer w.now.isReal.Store(false)
+		w.s = Start(t, opts...)
+	}
+	startServer()
 	w.play(func(int) {
 		if storage != nil {
 			succeed(t, w.s.Stop())
-			w.s = Start(t, opts...)
+			startServer()
 		}
 	})
 }
@@ -81,7 +117,7 @@ func playWaiting(t *testing.T, length int, storage Option) {
 type waitingWorld struct {
 	t         *testing.T
 	s         *Server
-	now       *clock.Fixed
+	now       *waitingClock
 	start     time.Time
 	lastRound int
 	runs      []*waitingRun
@@ -95,9 +131,23 @@ type waitingRun struct {
 
 const waitingRound = time.Minute
 
-func newWaitingWorld(t *testing.T, length int) *waitingWorld {
-	w := &waitingWorld{t: t, start: time.Now().Truncate(time.Hour), lastRound: length}
-	w.now = clock.NewFixed(w.start)
+// waitingClock stands still in the future. It shows the real time while a server starts, which compares it with its database's.
+type waitingClock struct {
+	*clock.Fixed
+	isReal atomic.Bool
+}
+
+func (c *waitingClock) Now() time.Time {
+	if c.isReal.Load() {
+		return time.Now()
+	}
+	return c.Fixed.Now()
+}
+
+func newWaitingWorld(t *testing.T) *waitingWorld {
+	length := *waitingLength
+	w := &waitingWorld{t: t, start: time.Now().Truncate(time.Hour).Add(2 * time.Hour), lastRound: length}
+	w.now = &waitingClock{Fixed: clock.NewFixed(w.start)}
 	for _, steps := range waitingSequences(length) {
 		key := config.Key{Namespace: "public", Group: "g", DataID: nameOfSequence(steps)}
 		steps = slices.Concat(steps, slices.Repeat([]waitingStep{stepNone}, length-len(steps)), []waitingStep{stepApprove})

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 func reviewWrites() area {
@@ -84,11 +86,12 @@ func storedRequests(w *world) string {
 func requireApproval(w *world) { w.call("PUT /approvals?namespace={ns}&required=true", "") }
 
 // givenRequest opens a request for "workers: 2" as the operator, on which the colleague then takes these actions.
+// It has a condition, so any other change of the file makes it stale.
 func givenRequest(actions ...string) func(*world) {
 	return func(w *world) {
 		givenAppFile(threeKeys)(w)
 		requireApproval(w)
-		const changes = `{"changes":[{` + appFileField + `,` + moreWorkers + `}]}`
+		changes := `{"changes":[{` + appFileField + `,` + moreWorkers + `,"ifMd5":"` + config.MD5([]byte(threeKeys)) + `"}]}`
 		w.set("request", w.call("POST /requests?namespace={ns}", changes).at("id"))
 		for _, action := range actions {
 			w.callAs(colleague, "POST /requests/{request}?action="+action, "")

@@ -278,7 +278,7 @@ func (o Requests) show(ctx context.Context, f *following, i int) (s shownChange,
 		s.storedBefore, s.storedAfter = s.before, s.after
 		s.Proposal, s.before, s.after, err = o.proposal(ctx, f.Request, i, &f.items[i])
 	}
-	if err != nil {
+	if err != nil || f.files[i].stale == StaleCanaryEnded {
 		return s, err
 	}
 	replaced, err := o.pastBody(ctx, k, f.items[i].Gray, f.items[i].GrayBase)

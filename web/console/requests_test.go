@@ -182,7 +182,7 @@ func TestRequestPromisesItsTimeOnlyWhileItCanKeepIt(t *testing.T) {
 	const first = "/console/requests/request?id=1"
 	s.get(first).is(200, "Approve for ", at.UTC().Format("15:04")+" UTC No clients in prod").hides("Publishes")
 	s.follow(s.post(first, fields("do", "approve", "updates", "0"))).is(200, "Publishes on")
-	s.publish("prod", "shop", "app.yml", "port: 2\n\nhost: b\n", "yaml")
+	s.publish("prod", "shop", "app.yml", "port: 4\n", "yaml")
 	s.get(first).is(200, "Stale", "can't be published as it is").hides("Publishes", "Publish now")
 
 	s.later(5 * time.Minute)
