@@ -164,12 +164,19 @@ func TestTwoSchedulesOfOneKeySayWhichNeedsAnUpdate(t *testing.T) {
 	if d := r.Configs.Disturbs(t.Context(), r.as("rw"), put(r.k, threeKeys("311"))).Disturbs; len(d) != 1 || !d[0].EitherWay {
 		t.Errorf("the review without a time has %+v, want that either can become stale", d)
 	}
-	second := r.schedule("rw", time.Hour, put(r.k, threeKeys("311")))
+	second := r.schedule("rw", 2*time.Minute, put(r.k, threeKeys("311")))
 	if d := r.blockers(first).Disturbs; len(d) != 1 || d[0].Effect != Stale || d[0].Request != second.ID || d[0].EitherWay {
 		t.Errorf("the first has %+v, want that the second becomes stale", d)
 	}
 	if d := r.blockers(second).Disturbs; len(d) != 1 || d[0].Effect != Precedes || d[0].Request != first.ID {
 		t.Errorf("the second has %+v, want that the first precedes it", d)
+	}
+	r.now.Add(2 * time.Minute)
+	for _, q := range []*review.Request{second, first, second} {
+		r.must(r.Requests.tend(t.Context(), q.ID, true))
+	}
+	if got := r.d.Requests.Get(second.ID).Status; got != review.Stale || r.text(r.k) != threeKeys("211") {
+		t.Errorf("the second is %s, and clients get %q; want stale and the first, whichever the server looks at first", got, r.text(r.k))
 	}
 }
 

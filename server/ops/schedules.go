@@ -134,7 +134,7 @@ func (o Requests) tend(ctx context.Context, id uint64, examine bool) error {
 	case lapsed != nil:
 		err = o.end(ctx, Caller{}, r, lapsed)
 	case o.isDue(r) && !o.IsMissed(r):
-		err = o.publish(ctx, Caller{}, r)
+		err = o.publishInTurn(ctx, r)
 	case o.IsStale(r):
 		_, err = o.recheck(ctx, Caller{}, r)
 	}
@@ -149,6 +149,31 @@ func (o Requests) tend(ctx context.Context, id uint64, examine bool) error {
 		return err
 	}
 	return o.reportBlocked(ctx, r)
+}
+
+// publishInTurn publishes a schedule that is due, unless an earlier one that conflicts with it hasn't gone out yet. That one may be
+// waiting for a retry, or may have become due after Run has passed it.
+func (o Requests) publishInTurn(ctx context.Context, r *review.Request) error {
+	if first, err := o.firstOvertaking(ctx, r); first != nil || err != nil {
+		return err
+	}
+	return o.publish(ctx, Caller{}, r)
+}
+
+// firstOvertaking returns an earlier schedule that will make a request stale. It is nil if there is none, or the request is stale already.
+func (o Requests) firstOvertaking(ctx context.Context, r *review.Request) (*review.Request, error) {
+	if o.IsStale(r) {
+		return nil, nil
+	}
+	for i := range r.Items {
+		switch list, err := o.overtaking(ctx, r, r.Key(&r.Items[i])); {
+		case err != nil:
+			return nil, err
+		case list != nil:
+			return list[0], nil
+		}
+	}
+	return nil, nil
 }
 
 // reportBlocked comments once on a request that is stale, or on a schedule that can't run as it is. That notifies its author.
@@ -202,12 +227,12 @@ func (o Requests) whyBlocked(ctx context.Context, r *review.Request) (string, er
 		if ch.Rollout != nil && mustBeAlone(f.files[i].onto, ch.Key, 0) != nil {
 			return lead + "another canary is in its way.", nil
 		}
-		switch first, err := o.overtaking(ctx, r, ch.Key); {
-		case err != nil:
-			return "", err
-		case first != nil:
-			return lead + fmt.Sprintf("request %d is published first, and conflicts with it. Edit or withdraw one of them.", first[0].ID), nil
-		}
+	}
+	switch first, err := o.firstOvertaking(ctx, r); {
+	case err != nil:
+		return "", err
+	case first != nil:
+		return lead + fmt.Sprintf("request %d is published first, and conflicts with it. Edit or withdraw one of them.", first.ID), nil
 	}
 	_, err = Configs(o).admit(ctx, byRequest(r), want...)
 	if fault.CodeOf(err) == CodeRollout {
