@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -27,7 +28,7 @@ type SearchCmd struct {
 
 // Help implements kong.HelpProvider.
 func (*SearchCmd) Help() string {
-	return `Searches names, descriptions, contents and key paths, ignoring case. Prints one line per match: NAMESPACE/GROUP/DATAID:LINE: TEXT. Put -- in front of terms that start with a minus.
+	return `Searches names, descriptions, contents and key paths, ignoring case. Prints every matching line as NAMESPACE/GROUP/DATAID:LINE: TEXT, and names the configurations whose contents are hidden from you. key: matches whole parts of a path. Put -- in front of terms that start with a minus.
 
 A word with a star, such as 'order-*', also matches whole data IDs.
 
@@ -37,7 +38,9 @@ Exit codes: 0 found, 3 nothing found, 1 failed or incomplete, 2 invalid usage.`
 // searchResult is a configuration in the search results.
 type searchResult struct {
 	client.ConfigRow
-	Hits []apitypes.SearchHit `json:"hits"`
+	Hits    []apitypes.SearchHit `json:"hits"`
+	Matches int                  `json:"matches"`
+	Omitted int                  `json:"omitted"`
 }
 
 // Run implements the command.
@@ -72,6 +75,10 @@ func (c *SearchCmd) Run(env *command.Env, server *client.Client) error {
 		}
 		return nil
 	})
+	for _, u := range page.Unsearched {
+		name := resource.ConfigKey{Namespace: u.Namespace, Group: u.Group, DataID: u.DataID}
+		fmt.Fprintf(env.Stderr, "%s was not searched, because its content is hidden\n", name)
+	}
 	if err = cmp.Or(err, page.incomplete(c.Limit > 0)); err != nil {
 		return err
 	}
@@ -90,6 +97,7 @@ type searchPage struct {
 	More         bool
 	Unreached    []apitypes.UnreachedNode
 	Configs      []searchResult
+	Unsearched   []apitypes.UnsearchedConfig
 }
 
 // find returns the results of all pages, or the first ones up to --limit.
@@ -102,7 +110,7 @@ func (c *SearchCmd) find(env *command.Env, server *client.Client, query url.Valu
 		if err := server.Get(env.Context(), "/search", query, &page); err != nil {
 			return nil, err
 		}
-		all.Total, all.More = max(all.Total, page.Total), page.More
+		all.Total, all.More, all.Unsearched = max(all.Total, page.Total), page.More, page.Unsearched
 		all.Configs, all.Unreached = append(all.Configs, page.Configs...), append(all.Unreached, page.Unreached...)
 		if c.Limit > 0 || number >= page.Pages {
 			return all, nil
@@ -115,6 +123,8 @@ func (p *searchPage) incomplete(limited bool) error {
 	switch {
 	case len(p.Unreached) > 0:
 		return fmt.Errorf("the results are incomplete: node %s did not respond", apitypes.NamesOf(p.Unreached))
+	case slices.ContainsFunc(p.Configs, func(r searchResult) bool { return r.Omitted > 0 }):
+		return errors.New("the results are incomplete: there are too many matches; use a more specific search")
 	case !limited && (p.More || len(p.Configs) < p.Total):
 		return errors.New("the results are incomplete: there are too many, or they changed during the search; use a more specific search")
 	}
@@ -125,6 +135,7 @@ func (p *searchPage) incomplete(limited bool) error {
 // configuration's name.
 func (f *searchResult) lines() string {
 	var b strings.Builder
+	previous := ""
 	for _, h := range f.Hits {
 		if h.Field != "content" {
 			continue
@@ -133,7 +144,11 @@ func (f *searchResult) lines() string {
 		if h.Variant != "" {
 			name += " (canary " + h.Variant + ")"
 		}
-		fmt.Fprintf(&b, "%s:%d: %s\n", name, h.Line, output.Printable(strings.TrimSpace(h.Before+h.Match+h.After)))
+		line := fmt.Sprintf("%s:%d: %s\n", name, h.Line, output.Printable(strings.TrimSpace(h.Before+h.Match+h.After)))
+		if line != previous { // a line can have several keys
+			b.WriteString(line)
+		}
+		previous = line
 	}
 	if b.Len() == 0 {
 		return f.Key().String() + "\n"

@@ -128,12 +128,9 @@ func publishAction() action {
 			},
 			{command: words("set app.yaml workers=2 -n {ns}"), files: map[string]string{"value": "1"}, inputs: keySamples()},
 			{
-				page: "/console/configs/set-key?ns={ns}&row=ns%3D{ns}%26group%3DDEFAULT_GROUP%26dataId%3Dapp.yaml",
-				steps: []step{
-					{form: "/console/configs/set-key", set: map[string]string{"key": "workers", "value": "2"}},
-					{form: "/console/configs/set-key"},
-				},
-				inputs: reviewSamples(sampleSet{"add": {noEffect: "the key exists"}, "key": {value: "queue"}, "value": {value: "3"}}),
+				page:   "/console/configs/set-value?ns={ns}&search=key:workers&row=ns%3D{ns}%26group%3DDEFAULT_GROUP%26dataId%3Dapp.yaml",
+				steps:  []step{{form: "/console/configs/set-value", set: map[string]string{"value": "2"}}},
+				inputs: reviewSamples(sampleSet{"value": {value: "3"}}),
 			},
 		},
 	}

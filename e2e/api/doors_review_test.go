@@ -49,9 +49,9 @@ func editorDoor(review map[string]string, press string, inputs sampleSet) door {
 // setKeyDoor sets workers to 2 from the list, and submits the review with these fields.
 func setKeyDoor(review map[string]string, inputs sampleSet) door {
 	return door{
-		page:   "/console/configs/set-key?key=workers&value=2&" + appFileRow,
-		steps:  []step{{form: "/console/configs/set-key", set: review}},
-		inputs: merged(inputs, sampleSet{"add": {noEffect: "the key exists"}, "key": {value: "queue"}, "value": {value: "3"}}),
+		page:   "/console/configs/set-value?search=key:workers&value=2&" + appFileRow,
+		steps:  []step{{form: "/console/configs/set-value", set: review}},
+		inputs: merged(inputs, sampleSet{"value": {value: "3"}}),
 	}
 }
 
@@ -282,7 +282,7 @@ func editorActions() []action {
 		saveDraft("workers: 2")(w)
 	}
 	fromList := func(path string, set map[string]string, inputs sampleSet) door {
-		return door{page: path + "?" + appFileRow, steps: []step{{form: path, set: set}, {form: path}}, inputs: reviewSamples(inputs)}
+		return door{page: path + "?search=workers&" + appFileRow, steps: []step{{form: path, set: set}, {form: path}}, inputs: reviewSamples(inputs)}
 	}
 	return []action{
 		{
@@ -303,6 +303,14 @@ func editorActions() []action {
 					"find": {value: "w"}, "with": {value: "3"},
 				}),
 			},
+		},
+		{
+			name: "remove the selected keys", given: givenAppFile("workers: 1\nqueue: 5\n"), stored: storedRequests, meanwhile: colleaguePublishes,
+			want: []string{`"content":"queue: 5\n"`},
+			doors: []door{{
+				page:  "/console/configs/remove-keys?search=key:workers&" + appFileRow,
+				steps: []step{{form: "/console/configs/remove-keys"}}, inputs: reviewSamples(nil),
+			}},
 		},
 		{
 			name: "add a tag", given: givenAppFile("workers: 1"), stored: storedRequests, meanwhile: colleaguePublishes,

@@ -129,7 +129,7 @@ func editContentAction() action {
 			editDoor("app.yaml", "workers: 2"),
 			applyDoor(map[string]string{"app.yaml": "workers: 2"}),
 			{
-				page: "/console/configs/replace?" + appFileRow,
+				page: "/console/configs/replace?search=workers&" + appFileRow,
 				steps: []step{
 					{form: "/console/configs/replace", set: map[string]string{"find": "1", "with": "2"}},
 					{form: "/console/configs/replace"},

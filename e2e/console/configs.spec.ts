@@ -44,9 +44,9 @@ test("a search over all namespaces finds a key by its path, in any case, as one 
   await page.goto("/console/configs?all=1");
   await search(page).pressSequentially("SPRING.redis.host");
   await expect(rows(page)).toHaveCount(1);
-  const hit = rows(page).locator(".hit").first();
+  const hit = rows(page).locator(".match").first();
   await expect(hit).toContainText("line 3");
-  await expect(hit.locator(".hit-path")).toHaveText("spring.redis.host");
+  await expect(hit.locator("code").first()).toHaveText("spring.redis.host");
   await expect(rows(page)).toContainText("Other");
   await expect(page).toHaveURL(/q=SPRING\.redis\.host/i);
   await accessible(page);
@@ -79,7 +79,7 @@ test("operators narrow, and what is wrong with a search is said beside it", asyn
   ] as const) {
     await page.goto(`/console/configs?${new URLSearchParams({ all: "1", q })}`);
     if (count === "0") await expect(page.locator(".empty, table.configs").first(), q).toBeVisible();
-    else await expect(page.locator("#found-count"), q).toHaveText(/^[\d,]+ of [\d,]+ configurations$/);
+    else await expect(page.locator("#found-count"), q).toHaveText(/^([\d,]+ of [\d,]+ configurations|\d+ match(es)? in 1 configuration)$/);
   }
   await page.goto(`/console/configs?${new URLSearchParams({ q: "changed:yesterday" })}`);
   await expect(page.getByRole("alert")).toContainText("changed");
@@ -135,17 +135,23 @@ test("rows have one line, and are sorted and filtered without operators", async 
 
 test("a text is replaced in several configurations after one review", async ({ page }) => {
   for (const i of [1, 2, 3]) await server.publish({ ns: "other", group: "bulk", dataId: `bulk-${i}.yaml` }, `a: 1\nhost: db-${i}.old\n`, { type: "yaml" });
-  await page.goto("/console/configs?ns=other&group=bulk");
-  await page.getByRole("checkbox", { name: "Select all" }).check();
+  await server.publish({ ns: "other", group: "bulk", dataId: "bulk-4.yaml" }, "host: db-4.old\nkept: db-4.old\n", { type: "yaml" });
+  await page.goto("/console/configs?ns=other&group=bulk&q=.old");
+  await page.getByRole("checkbox", { name: "host db-1.old" }).check();
+  await page.getByRole("checkbox", { name: "Select all 5" }).check();
+  await page.getByRole("checkbox", { name: /^kept/ }).uncheck();
+  await expect(page.locator(".bulk")).toContainText("Matches selected: 4");
+  await accessible(page);
   await page.getByRole("button", { name: "Replace…" }).click();
-  await page.getByLabel("Find").fill(".old");
+  await expect(page.getByLabel("Find")).toHaveValue(".old");
   await page.getByLabel("Replace with").fill(".new");
   await page.getByRole("button", { name: "Review changes" }).click();
-  await expect(page.locator(".review-file .diff")).toHaveCount(3);
+  await expect(page.locator(".review-file .diff")).toHaveCount(4);
   await accessible(page);
   await page.getByRole("checkbox", { name: /bulk-2/ }).uncheck();
   await page.getByRole("button", { name: /^Publish to / }).click();
-  await expect(page.locator("#toasts")).toContainText("Published 2 configurations");
+  await expect(page.locator("#toasts")).toContainText("Replaced 3 matches in 3 configurations");
+  expect(await server.content({ ns: "other", group: "bulk", dataId: "bulk-4.yaml" })).toBe("host: db-4.new\nkept: db-4.old\n");
   expect(await server.content({ ns: "other", group: "bulk", dataId: "bulk-1.yaml" })).toBe("a: 1\nhost: db-1.new\n");
   expect(await server.content({ ns: "other", group: "bulk", dataId: "bulk-2.yaml" })).toBe("a: 1\nhost: db-2.old\n");
 });

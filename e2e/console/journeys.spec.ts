@@ -27,7 +27,7 @@ test("a user who may edit one namespace finds a value, changes it and sees it de
     };
     await page.goto("/console/configs?ns=orders");
     await act(page.getByRole("searchbox", { name: "Search configurations" }).fill("4711"));
-    await act(page.locator(".hit a").first().click());
+    await act(page.locator(".match a").first().click());
     await expect(page.getByRole("heading", { level: 1 })).toHaveText(key.dataId);
     await keysBound(page);
     await act(page.keyboard.press("e"));

@@ -169,21 +169,25 @@ test("keys are edited side by side with the keyboard", async ({ page }) => {
   expect(await server.content(file("dev", "order"))).toBe(content("dev", "order", { timeout: "3s" }));
 });
 
-test("a password is rotated in five files in 6 actions, with one undo", async ({ page }) => {
+test("a password is rotated in five files in 7 actions, with one undo", async ({ page }) => {
   const passwords = () => Promise.all(services.map(async (s) => /password: (.*)/.exec((await server.content(file("prod", s)))!)![1]));
-  await task(page, 6, [
+  await task(page, 7, [
     () => page.locator("nav .nav a", { hasText: "Configurations" }).click(),
-    () => page.locator("input[name=q]").fill("key:datasource.password"),
-    () => press(page, "Set key in all 5…"),
+    async () => {
+      await page.locator("input[name=q]").fill("key:datasource.password");
+      await expect(page.locator("#found-count")).toHaveText("5 matches in 5 configurations");
+    },
+    () => page.getByRole("checkbox", { name: "Select all on this page" }).check(),
+    () => press(page, "Set value…"),
     async () => {
       await page.getByLabel("New value").fill("Rotated-2");
       await expect(page.locator("#outcome")).toContainText("Same change in 5 configurations");
-      await inspect(page, "set-key");
+      await inspect(page, "set-value");
     },
     () => page.getByLabel("Type Production to confirm").fill("Production"),
     () => press(page, /^Publish to Production/),
   ]);
-  await expect(page.locator("#toasts")).toContainText("Set spring.datasource.password in 5 configurations.");
+  await expect(page.locator("#toasts")).toContainText("Set 5 keys in 5 configurations.");
   expect(await passwords()).toEqual(services.map(() => "Rotated-2"));
   await page.locator("#toasts").getByRole("button", { name: "Undo" }).click();
   await page.getByLabel("Type Production to confirm").fill("Production");

@@ -133,7 +133,12 @@ func (o Configs) SearchText(ctx context.Context, c Caller, text, namespace strin
 	if q.Listener != "" {
 		q.HasListener, missing = Clients(o).Listened(ctx, c, q.Listener == search.ListenerBehind)
 	}
+	unsearched, err := o.Unsearched(ctx, c, q)
+	if err != nil {
+		return Found{}, nil, err
+	}
 	found, err := o.Search(ctx, c, q, page, size)
+	found.Unsearched = unsearched
 	return found, missing, err
 }
 

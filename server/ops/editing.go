@@ -209,48 +209,6 @@ func (o Configs) Preview(c Caller, from Content, ch Change) (before, after []byt
 	return before, after, nil
 }
 
-// Substitute returns the change that replaces a text in a configuration, and the number of matches. Neither hidden
-// values nor their placeholders are searched. An error means that the change would give a hidden value to another key.
-func (o Configs) Substitute(in *Config, find, with string) (_ Change, matches int, _ error) {
-	masked := in.Content.Masked()
-	ch := Change{PublishRequest: config.PublishRequest{Key: in.Key, Attributes: in.Attributes, IfRevision: in.Revision}}
-	blank := mask.Blank(masked)
-	at := 0
-	for next := 0; find != ""; {
-		i := bytes.Index(blank[next:], []byte(find))
-		if i < 0 {
-			break
-		}
-		i += next
-		if !bytes.HasPrefix(masked[i:], []byte(find)) { // find has the characters that blank a placeholder
-			next = i + 1
-			continue
-		}
-		ch.Content = append(append(ch.Content, masked[at:i]...), with...)
-		at = i + len(find)
-		next = i + len(find)
-		matches = matches + 1
-		if len(ch.Content) > o.MaxContent() {
-			ch.Content = masked
-			return ch, matches, fault.New(fault.Limited, "the content would be larger than %d bytes", o.MaxContent())
-		}
-	}
-	ch.Content = append(ch.Content, masked[at:]...)
-	if matches == 0 || !in.Content.HasSecrets() {
-		return ch, matches, nil
-	}
-	_, before := Lens{}.Secrets(in.Content)
-	_, after := Lens{}.Secrets(o.AsContent(in.Key, in.Type, ch.Content))
-	for _, s := range before {
-		i := slices.IndexFunc(after, func(t config.Secret) bool { return t.Name == s.Name })
-		if i < 0 {
-			return ch, matches, hiddenFault(in.Key, "the replacement would move the hidden value of "+s.Name)
-		}
-		after = after[i+1:]
-	}
-	return ch, matches, nil
-}
-
 // CheckChange returns the syntax problems of a content that would replace e, which is nil for a new file.
 func (e *Config) CheckChange(parsed *format.Contents, typ, dataID string, content []byte) []format.Problem {
 	var published []byte

@@ -1,6 +1,7 @@
 // Enhances server-rendered pages with copy buttons, filters, toasts and lazily loaded modules.
 import { bindAccess } from "./access.ts";
 import { bindFilters, bindSearch } from "./list.ts";
+import { bindSelection } from "./selection.ts";
 import { say, when, word } from "./page.ts";
 import { bindPanel } from "./panels.ts";
 import { bindSettings } from "./settings-form.ts";
@@ -203,40 +204,6 @@ function bindOnce(form: HTMLFormElement): void {
 addEventListener("pageshow", () => {
   for (const busy of document.querySelectorAll("[aria-busy=true]")) busy.removeAttribute("aria-busy");
 });
-
-/**
- * Handles the selection of rows. The bar with bulk actions shows how many are selected, and Shift selects a
- * range.
- */
-function bindSelection(box: HTMLElement): void {
-  const boxes = () => [...box.querySelectorAll<HTMLInputElement>("input[type=checkbox][name=row]")];
-  const count = () => {
-    const bar = box.querySelector<HTMLElement>(".bulk");
-    const chosen = boxes().filter((b) => b.checked).length;
-    if (bar) bar.hidden = chosen === 0;
-    const text = box.querySelector("[data-selected]");
-    if (text instanceof HTMLElement) text.textContent = (text.dataset.selected ?? "").replace("%s", String(chosen));
-  };
-  let last = -1;
-  box.addEventListener("click", (event) => {
-    if (!(event.target instanceof HTMLInputElement) || event.target.name !== "row") return;
-    const all = boxes();
-    const at = all.indexOf(event.target);
-    if (event.shiftKey && last >= 0) {
-      for (const b of all.slice(Math.min(last, at), Math.max(last, at) + 1)) b.checked = event.target.checked;
-    }
-    last = at;
-    count();
-  });
-  box.addEventListener("change", count);
-  document.addEventListener("htmx:after:swap", count);
-  const every = box.querySelector<HTMLInputElement>("[data-every]");
-  every?.addEventListener("change", () => {
-    for (const b of boxes()) b.checked = every.checked;
-    count();
-  });
-  count();
-}
 
 /** Closes a menu when the user presses Escape, and focuses its first field when it opens. */
 function bindMenu(menu: HTMLDetailsElement): void {

@@ -1,5 +1,6 @@
 // Lists. Filters apply while the user types, and the list of configurations restores its selection when the user
 // returns to the page.
+import { tick, ticked } from "./selection.ts";
 
 /**
  * Applies a filter form while the user types. The event "go" makes htmx send the form. Letters that an input method
@@ -35,8 +36,13 @@ export function bindSearch(form: HTMLFormElement): void {
 
   // When the list is updated, the same configurations stay selected.
   let kept = new Set<string>();
-  document.addEventListener("htmx:before:swap", () => (kept = ticked(list())));
+  let unfolded: (string | undefined)[] = [];
+  document.addEventListener("htmx:before:swap", () => {
+    kept = ticked(list());
+    unfolded = [...(list()?.querySelectorAll(".matches details[open]") ?? [])].map((fold) => fold.closest("tr")?.id);
+  });
   document.addEventListener("htmx:after:swap", () => {
+    for (const id of unfolded) document.getElementById(id ?? "")?.querySelector(".matches details")?.setAttribute("open", "");
     tick(list(), kept);
     input?.setAttribute("aria-invalid", String((document.getElementById("q-error")?.textContent ?? "").trim() !== ""));
   });
@@ -62,17 +68,4 @@ interface Memory {
 
 function isMemory(state: unknown): state is Memory {
   return typeof state === "object" && state !== null && "ticked" in state && Array.isArray(state.ticked) && "row" in state && typeof state.row === "string";
-}
-
-function boxes(list: HTMLElement | null): HTMLInputElement[] {
-  return [...(list?.querySelectorAll<HTMLInputElement>("input[type=checkbox][name=row]") ?? [])];
-}
-
-function ticked(list: HTMLElement | null): Set<string> {
-  return new Set(boxes(list).flatMap((b) => (b.checked ? [b.value] : [])));
-}
-
-function tick(list: HTMLElement | null, values: Set<string>): void {
-  for (const box of boxes(list)) box.checked = values.has(box.value);
-  list?.querySelector("[data-select-all]")?.dispatchEvent(new Event("change"));
 }

@@ -25,8 +25,16 @@ type List struct {
 	Types []components.Option
 	// Groups and Owners are the suggestions in the search form.
 	Groups, Owners []string
-	// Searched is the text that Replace proposes to find.
-	Searched string
+	// Search is the text with the filters, from which an action finds the matches and the rows of other pages.
+	Search string
+	// SelectResult is the label of the checkbox that selects all pages, "" for none. ResultMatches and ResultRows count what it
+	// selects, and are 0 if that is unknown.
+	SelectResult              string
+	ResultMatches, ResultRows int
+	// HasMatches replaces the columns of attributes with that of the matches.
+	HasMatches bool
+	// Unsearched is nil if the search could see all contents.
+	Unsearched *Unsearched
 	// Listed is the newest revision of the rows. Delete shows its review for a configuration that is newer.
 	Listed uint64
 	// NewHref links to the form for a new configuration, "" if the user may not create one.
@@ -55,8 +63,49 @@ type List struct {
 	DeleteAction, ExportAction string
 	// Actions are the buttons for the selected rows, apart from Delete and Export.
 	Actions []Link
-	// SetKeyInAll is the button that sends all rows to SetKeyAction, after a search for a key. It is "" for none.
-	SetKeyAction, SetKeyInAll string
+	// Promote is a button that works only for the rows of this page. It has no text if there is none.
+	Promote Link
+	// MatchActions are the buttons for the selected matches.
+	MatchActions []Link
+}
+
+// Unsearched names the configurations whose contents a search couldn't see. More has those that are folded.
+type Unsearched struct {
+	Text        string
+	First, More []Link
+}
+
+// Match is a key with its value, or a line.
+type Match struct {
+	// ID identifies the match in forms.
+	ID string
+	// Place names the line or the canary. Href leads to the line.
+	Place, Href string
+	// Section and Name are the two parts of a key, such as "server." and "port". Both are empty for a line.
+	Section, Name string
+	Text          []TextPart
+}
+
+// Matches are those of one row.
+type Matches struct {
+	First, Folded []Match
+	// More is the summary of Folded.
+	More string
+	// Rest stands for the RestCount matches that the page doesn't list. Its Href leads to them.
+	Rest      Match
+	RestCount int
+}
+
+// SameSecrets offers the other keys that hold a secret which gets a new value.
+type SameSecrets struct {
+	Title, Hint string
+	Keys        []SameSecret
+}
+
+// SameSecret is one of these keys.
+type SameSecret struct {
+	ID, Key, File string
+	Checked       bool
 }
 
 // Shown says which optional columns the list has.
@@ -97,17 +146,16 @@ type Row struct {
 	Changed     components.Moment
 	ChangedBy   string
 	Hits        []Hit
+	Matches     Matches
 }
 
 // Link filters the list by a value. Label describes the filter in a tooltip.
 type Link struct{ Text, Href, Label string }
 
-// Hit is a search hit.
+// Hit is a word that was found in a group or a description.
 type Hit struct {
-	Location, Href string
-	// Path is the configuration key that contains the hit, "" for none.
-	Path string
-	Text []TextPart
+	Location string
+	Text     []TextPart
 }
 
 // Example is an example search.

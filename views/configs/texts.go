@@ -17,7 +17,6 @@ type Texts struct {
 	Ungroup                                     string
 	ColumnDesc, ColumnListeners                 string
 	SelectAll, WithSelected, Export, Clone, Tag string
-	Replace                                     string
 	HitLine, HitVariant, HitDesc, HitGroup      string // HitLine: number; HitVariant: name
 	Variants, VariantsOnly                      string // Variants: number
 	FilterBy                                    string // search of the link
@@ -48,14 +47,11 @@ type Texts struct {
 	Stopped                               string // reason
 	ConfirmMismatch                       string // text to type
 
-	ReplaceTitle, ReplaceTitleOne, ReplaceFind, ReplaceWith string // ReplaceTitle: number
-	ReplaceNothing, ReplaceEncrypted                        string
-	ReplaceNone, ReplaceNoneShown                           string // search text
-	ReplaceMatches, Replaced                                string // number
-	ReplaceBreaks                                           string // line, problem
-	Drafts                                                  string // number
-	DraftsText                                              string
-	DraftsTitle, DraftsNone, DraftProblem, DraftOpen        string
+	DraftsPublished                                  string // number
+	DraftEncrypted                                   string
+	Drafts                                           string // number
+	DraftsText                                       string
+	DraftsTitle, DraftsNone, DraftProblem, DraftOpen string
 
 	TagTitle, TagTitleOne, TagAdd, TagRemove, TagHint string // TagTitle: number of configurations
 	TagNone, TagSame, Tagged                          string // Tagged: number
@@ -79,7 +75,7 @@ var english = Texts{
 	ByApp:    "Group by application", NoApplication: "No application", ColumnDesc: "Description", ColumnListeners: "Received",
 	Compare:   "Compare namespaces",
 	Ungroup:   "Ungroup",
-	SelectAll: "Select all on this page", WithSelected: "With selected", Export: "Export ZIP", Clone: "Copy…", Tag: "Tags…", Replace: "Replace…",
+	SelectAll: "Select all on this page", WithSelected: "With selected", Export: "Export ZIP", Clone: "Copy…", Tag: "Tags…",
 	HitLine: "line %s", HitVariant: "canary %s", HitDesc: "description", HitGroup: "group",
 	Variants: "%s canar{y|ies}", VariantsOnly: "Canary only",
 	FilterBy: "Filter by %s", FindIn: "Search for “%s” in names and contents",
@@ -88,7 +84,7 @@ var english = Texts{
 	HelpWords: "Matches names, groups, descriptions, contents and key paths, ignoring case. All words must match.",
 	HelpStar:  "Data IDs; * matches any text", HelpQuotes: "Exact phrase; also escapes colons and stars", HelpNot: "Excludes a word",
 	HelpGroup: "Part of the group name", HelpNamespace: "Namespace name or ID", HelpType: "Format: yaml, json, properties, toml, xml, html, text", HelpTag: "Tag",
-	HelpApp: "Part of the application name", HelpOwner: "Part of the owning team's name", HelpBy: "Last modified by", HelpKey: "Part of a key path", HelpValue: "Part of a value; combined with key:, both must match the same line",
+	HelpApp: "Part of the application name", HelpOwner: "Part of the owning team's name", HelpBy: "Last modified by", HelpKey: "Whole parts of a key path", HelpValue: "Part of a value; combined with key:, both must match the same line",
 	HelpAge: "Modified in the last 7 days; use > for earlier; units m, h, d, w", HelpListener: "Clients: none, any, or behind (one has not received the last change)",
 
 	EmptyTitle: "No configurations in %s", EmptyText: "Create a configuration here, or publish one with the API:",
@@ -113,13 +109,8 @@ var english = Texts{
 	Cloned: "Copied %s configuration{|s} to %s.", Stopped: "The other configurations were not changed: %s",
 	ConfirmMismatch: "Type %s to confirm. Nothing was changed.",
 
-	ReplaceTitle: "Replace text in %s configuration{|s}", ReplaceTitleOne: "Replace text",
-	ReplaceFind: "Find (case-sensitive)", ReplaceWith: "Replace with",
-	ReplaceNothing: "Enter the text to find and a different replacement.", ReplaceNone: "None of the selected configurations contains “%s”.",
-	ReplaceNoneShown: "“%s” was not found outside hidden values. To change a hidden value, go back to the list and use “Set key…”.",
-	ReplaceEncrypted: "Encrypted: only the application can change it.", ReplaceBreaks: "Invalid after replacing, line %s: %s", ReplaceMatches: "Matches: %s",
-	Replaced: "Published %s configuration{|s}. You can restore previous versions from their history.",
-	Drafts:   "%s draft{|s}", DraftsTitle: "Publish drafts", DraftsNone: "You have no drafts in this namespace.",
+	DraftsPublished: "Published %s configuration{|s}.", DraftEncrypted: "Encrypted: only the application can change it.",
+	Drafts: "%s draft{|s}", DraftsTitle: "Publish drafts", DraftsNone: "You have no drafts in this namespace.",
 	DraftsText:   "The selected drafts are published together, as one change.",
 	DraftProblem: "This draft has errors, or the configuration has changed since.", DraftOpen: "Open draft",
 
@@ -141,7 +132,7 @@ var chinese = Texts{
 	ByApp:    "按应用分组", NoApplication: "不属于应用", ColumnDesc: "描述", ColumnListeners: "已收到",
 	Compare:   "对比命名空间",
 	Ungroup:   "取消分组",
-	SelectAll: "选择本页全部", WithSelected: "对所选配置", Export: "导出 ZIP", Clone: "复制…", Tag: "标签…", Replace: "替换…",
+	SelectAll: "选择本页全部", WithSelected: "对所选配置", Export: "导出 ZIP", Clone: "复制…", Tag: "标签…",
 	HitLine: "第 %s 行", HitVariant: "灰度版本 %s", HitDesc: "描述", HitGroup: "Group",
 	Variants: "%s 个灰度版本", VariantsOnly: "仅有灰度版本",
 	FilterBy: "按 %s 筛选", FindIn: "在名称和内容中搜索“%s”",
@@ -150,7 +141,7 @@ var chinese = Texts{
 	HelpWords: "匹配名称、Group、描述、内容和键路径，不区分大小写；多个词须全部匹配。",
 	HelpStar:  "匹配 Data ID，* 表示任意文本", HelpQuotes: "精确匹配短语；其中的冒号和星号按普通字符处理", HelpNot: "排除某个词",
 	HelpGroup: "Group，模糊匹配", HelpNamespace: "命名空间的名称或 ID", HelpType: "格式：yaml、json、properties、toml、xml、html、text", HelpTag: "标签",
-	HelpApp: "归属应用，模糊匹配", HelpOwner: "负责团队，模糊匹配", HelpBy: "最后修改人", HelpKey: "键路径，模糊匹配", HelpValue: "值，模糊匹配；与 key: 同用时须在同一行",
+	HelpApp: "归属应用，模糊匹配", HelpOwner: "负责团队，模糊匹配", HelpBy: "最后修改人", HelpKey: "键路径中完整的一段或几段", HelpValue: "值，模糊匹配；与 key: 同用时须在同一行",
 	HelpAge: "最近 7 天内修改；用 > 表示更早；单位 m、h、d、w（分、时、天、周）", HelpListener: "客户端：none（无）、any（有）、behind（至少一个未收到）",
 
 	EmptyTitle: "%s 中没有配置", EmptyText: "在此新建配置，或通过 API 发布：",
@@ -175,13 +166,8 @@ var chinese = Texts{
 	Cloned: "已复制 %s 个配置到 %s。", Stopped: "其余配置未更改：%s",
 	ConfirmMismatch: "请输入 %s 以确认。未做任何修改。",
 
-	ReplaceTitle: "替换 %s 个配置中的文本", ReplaceTitleOne: "替换文本",
-	ReplaceFind: "查找（区分大小写）", ReplaceWith: "替换为",
-	ReplaceNothing: "请输入要查找的文本，以及与其不同的替换文本。", ReplaceNone: "所选配置都不包含“%s”。",
-	ReplaceNoneShown: "隐藏的值以外未找到“%s”。如需修改隐藏的值，请返回列表使用“设置配置项…”。",
-	ReplaceEncrypted: "内容已加密，只能由应用修改。", ReplaceBreaks: "替换后格式无效，第 %s 行：%s", ReplaceMatches: "匹配 %s 处",
-	Replaced: "已发布 %s 个配置。可在各配置的历史版本中恢复之前的版本。",
-	Drafts:   "%s 份草稿", DraftsTitle: "发布草稿", DraftsNone: "您在此命名空间中没有草稿。",
+	DraftsPublished: "已发布 %s 个配置。", DraftEncrypted: "内容已加密，只能由应用修改。",
+	Drafts: "%s 份草稿", DraftsTitle: "发布草稿", DraftsNone: "您在此命名空间中没有草稿。",
 	DraftsText:   "所选草稿将作为一次变更一起发布。",
 	DraftProblem: "草稿有错误，或配置在此之后已被修改。", DraftOpen: "打开草稿",
 

@@ -46,6 +46,8 @@ type Outcome struct {
 	Problem                             string
 	// Absent names the files that exist in the stage but are missing from the import. It is "" if there are none.
 	Absent string
+	// Set is the change set of the import, "" if its files were written one by one.
+	Set string
 }
 
 // Result is the page with the outcome of an import.
@@ -53,6 +55,8 @@ type Result struct {
 	Import
 	Outcome
 	ConfigsHref string
+	// UndoAction is the target of the form that undoes the change set.
+	UndoAction string
 	// Next has the stages that follow the imported namespace, to which the import can be promoted.
 	Next []NextStage
 }

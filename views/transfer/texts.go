@@ -37,7 +37,7 @@ type Texts struct {
 	Expired                                         string
 	NotTwoParts                                     string
 	NotInFile, Duplicate                            string
-	Again                                           string
+	Again, Undo                                     string
 	ExportNothing, NoNamespace                      string // namespace
 	OutsideFolder, OtherMetadata                    string
 	NoKey, Warned, AllowKeys, AllowKeysNote         string
@@ -108,7 +108,7 @@ var english = Texts{
 	SaveAsUTF8:      "Save it as UTF-8, and upload it again.",
 	BadLine:         "Line %s is not valid %s.", BadName: "The name is not valid %s.", HasNUL: "Line %s has a NUL byte.",
 	SystemFile: "System file", HiddenFile: "Hidden file or folder", BackupFile: "Editor backup", Readme: "Documentation",
-	Again:         "Import another file",
+	Again: "Import another file", Undo: "Undo import",
 	ExportNothing: "Nothing to export: no configuration in %s matches.", NoNamespace: "The namespace %s does not exist. Create it or choose another one.",
 
 	Unlisted: "%s more entries are not listed. The new ones among them are imported, too.",
@@ -161,7 +161,7 @@ var chinese = Texts{
 	SaveAsUTF8:      "请另存为 UTF-8 后重新上传。",
 	BadLine:         "第 %s 行不是有效的 %s。", BadName: "文件名不是有效的 %s。", HasNUL: "第 %s 行含有 NUL 字节。",
 	SystemFile: "系统文件", HiddenFile: "隐藏文件或目录", BackupFile: "编辑器备份", Readme: "说明文档",
-	Again:         "导入另一个文件",
+	Again: "导入另一个文件", Undo: "撤销导入",
 	ExportNothing: "没有可导出的配置：%s 中无匹配项。", NoNamespace: "命名空间 %s 不存在，请新建或选择其他命名空间。",
 
 	Unlisted: "另有 %s 项未列出，其中新增的配置也会导入。",

@@ -110,7 +110,8 @@ func TestListFollowsPermissionsForDataIDs(t *testing.T) {
 	for _, pattern := range []string{"dev:*:config/ord*", "dev:*:config/*ers", "dev:shop:config/orders"} {
 		reader := user(pattern, "r")
 		reader.get("/console/configs").is(200, "1 configuration", "orders").hides("stock").hides("cards")
-		reader.get("/console/configs?q=v").is(200, "1 of 1 configuration")
+		reader.get("/console/configs?q=v").is(200, "1 match in 1 configuration")
+		reader.get("/console/configs?q=group:shop").is(200, "1 of 1 configuration")
 	}
 }
 

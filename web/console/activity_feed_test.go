@@ -120,7 +120,7 @@ func TestActivityFindsWhatRowsShow(t *testing.T) {
 	const row = "bob dev shop.yml shop payment.max-retries 3 → 57 password Secret changed for the sale"
 	search := func(b *browser, q string) answer { return b.get("/console/activity?all=1&q=" + url.QueryEscape(q)) }
 	for q, found := range map[string]bool{
-		"payment.max-retries": true, "key:payment.maxRetries": true, "key:retries value:57": true, "key:password value:57": false, "key:sale": false,
+		"payment.max-retries": true, "key:payment.maxRetries": true, "key:max-retries value:57": true, "key:password value:57": false, "key:sale": false,
 		`"3 → 57"`: true, `"the sale" shop.yml`: true, `"sale the"`: false, "shop.yml -retries": false, "shop.yml -port": true,
 		"by:BO": true, "-by:bob": false, "user:bob": true, "user:bo": false, "-user:bob": false, "ns:dev": true, "ns:prod": false, "group:pay": false,
 		"changed:<5m": true, "changed:>5m": false, "tag:x": false,
@@ -133,7 +133,7 @@ func TestActivityFindsWhatRowsShow(t *testing.T) {
 	search(s.browser, "kye:x keys:x").is(400, "did you mean key:")
 	search(s.browser, `"open`).is(400, "missing quotation mark")
 	search(s.browser, "listener:none").is(400, "only in the list of configurations")
-	search(s.member(t, "pay", "dev:pay:*", "r"), "key:retries").is(200, "No matching activity").hides("shop.yml")
+	search(s.member(t, "pay", "dev:pay:*", "r"), "key:max-retries").is(200, "No matching activity").hides("shop.yml")
 }
 
 func TestStoppedSearchGoesOn(t *testing.T) {

@@ -2,10 +2,10 @@ package console_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/web/console/page"
 )
 
 // TestDraftsArePublishedTogether edits two configurations and publishes them as one change. The publish fails if
@@ -31,8 +31,8 @@ func TestDraftsArePublishedTogether(t *testing.T) {
 		t.Fatalf("selected are %q", form["take"])
 	}
 	form.Set("comment", "both")
-	if done := s.follow(s.post(at, form)).is(200, "1 draft"); !strings.Contains(done.body, "Published 2 configurations") {
-		t.Error("no message about the published drafts")
+	if done := s.follow(s.post(at, form)).is(200, "1 draft"); done.says("Published 2 configurations").form(page.PathChangeSet).Get("set") == "" {
+		t.Error("the message about the published drafts has no undo")
 	}
 	if a, b := s.content(edited), s.content(added); a != "a: 2\r\nb: 1\r\n" || b != "c: 3\n" {
 		t.Errorf("published were %q and %q", a, b)

@@ -155,19 +155,19 @@ func TestTextIsReplacedInSeveralConfigurations(t *testing.T) {
 	s.describe("public", "g", "c", "host=db-2\n", "text", "")
 	s.publishAs("", config.PublishRequest{Key: config.Key{Namespace: "public", Group: "g", DataID: "cipher-d"}, Content: []byte("db-1"), Attributes: config.Attributes{EncryptedDataKey: "key"}})
 	const path = "/console/configs/replace"
-	form := url.Values{"ns": {"public"}, "row": {rowOf("public", "g", "a.yaml"), rowOf("public", "g", "b.properties"), rowOf("public", "g", "c"), rowOf("public", "g", "cipher-d")}}
-	s.post(path, form).is(200, "Replace text in 4 configurations")
+	form := url.Values{"ns": {"public"}, "search": {"db-"}, "row": {rowOf("public", "g", "a.yaml"), rowOf("public", "g", "b.properties"), rowOf("public", "g", "c"), rowOf("public", "g", "cipher-d")}}
+	s.post(path, form).is(200, "5 matches in 4 configurations")
 	s.post(path+"?refresh=1", form).is(400, "Enter the text to find")
 	form.Set("find", "nowhere")
 	form.Set("with", "db-3")
-	s.post(path, form).is(200, "None of the selected configurations contains “nowhere”")
+	s.post(path, form).is(200, "the text isn't written there: host, other in a.yaml")
 
 	form.Set("find", "host")
 	form.Set("with", "[")
 	s.post(path, form).is(200, "Invalid after replacing, line 1")
 	form.Set("find", "db-1")
 	form.Set("with", "db-3")
-	review := s.preview(path, form).is(200, "a.yaml g Matches: 2", "b.properties", "Encrypted: only the application can change it", "− host: db- 1", "+ host: db- 3")
+	review := s.preview(path, form).is(200, "a.yaml g 2 matches", "b.properties", "only that client can change it", "− host: db- 1", "+ host: db- 3")
 	if n := len(form["take"]); n != 2 || strings.Contains(review.body, "db-2") {
 		t.Fatalf("%d can be published, want 2", n)
 	}

@@ -43,8 +43,8 @@ func TestListSearchesNameContentKeyAndAttributes(t *testing.T) {
 	}{
 		"all of a namespace":               {"", 200, []string{"order.yaml", "pay.properties", "2 configurations", "Where orders are"}, []string{"Development"}},
 		"a part of a name, in any case":    {"q=ORDER.Y", 200, []string{"order.yaml", "1 of 2"}, []string{"pay.properties"}},
-		"a part of a content":              {"q=cache-1", 200, []string{"line 3", "spring.redis.host", "cache-1"}, []string{"pay.properties"}},
-		"a key's path":                     {"q=spring.redis.host", 200, []string{"line 3", "spring.redis.host"}, []string{"pay.properties"}},
+		"a part of a content":              {"q=cache-1", 200, []string{"line 3", "spring.redis. host", "cache-1"}, []string{"pay.properties"}},
+		"a key's path":                     {"q=spring.redis.host", 200, []string{"line 3", "spring.redis. host"}, []string{"pay.properties"}},
 		"a description":                    {"q=Where", 200, []string{"description", "order.yaml"}, []string{"pay.properties"}},
 		"Chinese letters":                  {"q=缓存&all=1", 200, []string{"order.yaml", "Development", "line 3"}, nil},
 		"operators":                        {"q=tag:money+type:properties", 200, []string{"pay.properties"}, []string{"order.yaml"}},

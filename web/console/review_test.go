@@ -47,7 +47,7 @@ func TestAddressOfAReviewWritesNothingAndNeedsTheRights(t *testing.T) {
 	s := teams(t)
 	s.publish("dev", "g", "a.txt", "original", "")
 	anna := s.member(t, "anna", "dev:*:*", "rw")
-	form := fields("ns", "dev", "row", rowOf("dev", "g", "a.txt"), "find", "original", "with", "replaced")
+	form := fields("ns", "dev", "row", rowOf("dev", "g", "a.txt"), "search", "original", "find", "original", "with", "replaced")
 	anna.preview("/console/configs/replace", form)
 	edit := anna.get(editPath+"?ns=dev&group=g&dataId=a.txt").form(reviewPath, "content", "replaced")
 	addresses := []string{
@@ -221,8 +221,8 @@ func TestReplaceKeepsToRequiredRollouts(t *testing.T) {
 	s.startProcess("127.0.0.1", k, "original")
 	anna := s.member(t, "anna", "dev:*:*", "rw")
 	const path = "/console/configs/replace"
-	form := fields("ns", "dev", "row", rowOf("dev", "g", "a.txt"), "find", "original", "with", "replaced")
-	anna.preview(path, form).is(200, "Matches: 1")
+	form := fields("ns", "dev", "row", rowOf("dev", "g", "a.txt"), "search", "original", "find", "original", "with", "replaced")
+	anna.preview(path, form).is(200, "1 match")
 	if err := s.Requests().SetAccess(t.Context(), review.Actor{User: admin}, "dev", review.AccessChange{RequireRollout: new(true)}); err != nil {
 		t.Fatal(err)
 	}

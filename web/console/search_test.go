@@ -91,7 +91,7 @@ func TestSearchListsNamesBeforeContents(t *testing.T) {
 		s.publish("public", "g", fmt.Sprintf("gateway-%03d.yml", i), "route: ruoyi-job", admin)
 	}
 	s.publish("public", "g", "ruoyi-job.yml", "port: 1", admin)
-	page := text(s.get("/console/configs?ns=public&q=ruoyi-job").is(200, "of 111").hides("gateway-099.yml").body)
+	page := text(s.get("/console/configs?ns=public&q=ruoyi-job").is(200, "110 matches in 110 configurations, and 1 more by name").hides("gateway-099.yml").body)
 	if name, content := strings.Index(page, "ruoyi-job.yml"), strings.Index(page, "gateway-000.yml"); name < 0 || name > content {
 		t.Errorf("the file with this name is at %d, want it before the first content at %d", name, content)
 	}

@@ -33,10 +33,10 @@ func TestChangesKeepSecrets(t *testing.T) {
 	t.Run("replace", func(t *testing.T) {
 		const path = "/console/configs/replace"
 		s.describe("dev", "g", "r.properties", "lang=en\na.password=Tulip-1\nb.password=Tulip-2\n", "properties", "")
-		form := fields("ns", "dev", "row", rowOf("dev", "g", "r.properties"), "with", "b.")
+		form := fields("ns", "dev", "row", rowOf("dev", "g", "r.properties"), "search", "=", "with", "b.")
 		for _, find := range []string{"hidden", "=((", "))\nb", "\x7f", "Tulip"} {
 			form.Set("find", find)
-			s.post(path, form).is(200, "was not found outside hidden values", "Set key", "Hidden values are not searched")
+			s.post(path, form).is(200, "isn't written there: line 1, line 2, line 3", "Hidden values are not searched")
 		}
 		form.Set("find", "a.")
 		if s.preview(path, form).is(200, "would move the hidden value"); len(form["take"]) > 0 {
@@ -44,7 +44,7 @@ func TestChangesKeepSecrets(t *testing.T) {
 		}
 		form.Set("find", "en")
 		form.Set("with", "zh")
-		vera.preview(path, form).is(200, "Matches: 1")
+		vera.preview(path, form).is(200, "1 match")
 		vera.post(path, form).is(303)
 		if got := s.content(key("r.properties")); got != "lang=zh\na.password=Tulip-1\nb.password=Tulip-2\n" {
 			t.Errorf("published %q", got)
@@ -126,8 +126,8 @@ func TestChangesKeepSecrets(t *testing.T) {
 		s.publish("dev", "g", "l.yml", item("a", "6", "Tulip-1")+b, "")
 		s.publish("test", "g", "l.yml", item("a", "6", "Maple-1")+item("b", "2", "Maple-2"), "")
 		row := rowOf("dev", "g", "l.yml")
-		form := fields("ns", "dev", "row", row, "find", "port: 2", "with", "port: 7")
-		vera.preview("/console/configs/replace", form).is(200, "Matches: 1")
+		form := fields("ns", "dev", "row", row, "search", "port", "find", "port: 2", "with", "port: 7")
+		vera.preview("/console/configs/replace", form).is(200, "1 match")
 		vera.post("/console/configs/replace", form).is(303)
 		form = fields("ns", "dev", "row", row, "target", "test")
 		vera.preview(page.PathClone, form).hides("Tulip", "Maple", "-changed")

@@ -10,3 +10,10 @@ type SearchHit struct {
 	Match   string `json:"match"`
 	After   string `json:"after"`
 }
+
+// UnsearchedConfig is a configuration whose whole content is hidden from a search.
+type UnsearchedConfig struct {
+	Namespace string `json:"namespace"`
+	Group     string `json:"group"`
+	DataID    string `json:"dataId"`
+}

@@ -38,6 +38,7 @@ func (v *view) publishDrafts() error {
 	r := v.reviewOf(v.draftsURL(), w.DraftsTitle, "", nil)
 	r.Lead = w.DraftsText
 	r.Gradual = true
+	r.Atomic, r.ExpectsRefusals = true, true
 	r.Empty = &components.Empty{Icon: "edit", Title: publish.TextsIn(v.Words).NothingNew, Text: w.DraftsNone}
 	for _, info := range v.ownDrafts() {
 		d, err := v.Ops.Drafts.Get(v.Ctx.UserContext(), v.Caller(), info.Key)
@@ -58,7 +59,7 @@ func (v *view) publishDrafts() error {
 	}
 	writer := r.Together(func(written []review.File) (string, string) {
 		v.dropDrafts(written)
-		return r.Back, i18n.Fill(w.Replaced, v.Count(len(written)))
+		return r.Back, i18n.Fill(w.DraftsPublished, v.Count(len(written)))
 	})
 	writer.Requested = v.dropDrafts
 	return r.Serve(writer)
@@ -75,7 +76,7 @@ func (v *view) draftFile(d *ops.Draft) review.File {
 	f.Notes = []string{v.Moment(d.SavedMs).Relative}
 	switch {
 	case now != nil && now.Opaque:
-		f.Problem = w.ReplaceEncrypted
+		f.Problem = w.DraftEncrypted
 	case page.RevisionOf(now) != d.Base, d.Broken:
 		f.Problem = w.DraftProblem
 	}

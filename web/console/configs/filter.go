@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/content/format"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/search"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/configs"
@@ -19,6 +20,7 @@ type filter struct {
 	group, kind, owner string
 	all                bool   // all namespaces
 	sort               string // key in `orders`; "-" prefix if descending; "" for default
+	only               string // ID of the only row, which then lists all its matches; "" for all rows
 }
 
 // orders maps each sortable column to its search order.
@@ -30,6 +32,7 @@ const maxGroups = 200
 func (v *view) filter() filter {
 	value := func(name string) string { return strings.TrimSpace(v.Ctx.Query(name)) }
 	f := filter{text: value("q"), group: value("group"), kind: value("type"), owner: value("owner"), all: v.Scope() == "", sort: value("sort")}
+	f.only = value("only")
 	if _, ok := orders[strings.TrimPrefix(f.sort, "-")]; !ok {
 		f.sort = ""
 	}
@@ -44,7 +47,7 @@ func (f filter) values(ns string) url.Values {
 	if f.all {
 		all = "1"
 	}
-	for _, p := range [][2]string{{"q", f.text}, {"group", f.group}, {"type", f.kind}, {"owner", f.owner}, {"all", all}, {"sort", f.sort}} {
+	for _, p := range [][2]string{{"q", f.text}, {"group", f.group}, {"type", f.kind}, {"owner", f.owner}, {"all", all}, {"sort", f.sort}, {"only", f.only}} {
 		if p[1] != "" {
 			q.Set(p[0], p[1])
 		}
@@ -72,6 +75,10 @@ func (f filter) query(nowMs int64) (search.Query, error) {
 	q.Order, q.Descending = orders[strings.TrimPrefix(f.sort, "-")], strings.HasPrefix(f.sort, "-")
 	q.NamesFirst = f.sort == ""
 	q.PatternsOnly = true // "select all" must not include a file for its content
+	if f.only != "" && err == nil {
+		q.Only = new(config.Key)
+		*q.Only, err = rowKey(f.only)
+	}
 	return q, err
 }
 

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -51,8 +50,9 @@ func routes(r *page.Router) {
 	for path, serve := range map[string]func(*view) error{
 		page.PathDelete: withSelected(auth.Write, (*view).deleteSelected),
 		pathTag:         withSelected(auth.Write, (*view).tag),
-		pathReplace:     withSelected(auth.Write, (*view).replace),
-		pathSetKey:      withSelected(auth.Write, (*view).setKey),
+		pathSetValue:    withMatches((*view).setValue),
+		pathReplace:     withMatches((*view).replace),
+		pathRemoveKeys:  withMatches((*view).removeKeys),
 		page.PathClone:  withSelected(auth.Read, (*view).copySelected),
 	} {
 		r.Post(path, on(serve))
@@ -78,8 +78,6 @@ func newView(r *page.Request) *view { return &view{Request: r} }
 const (
 	// paceSearch is the time in ms between refreshes of a search, which may read all contents.
 	paceSearch = "15000"
-	// maxHits is the maximum number of search hits shown per row.
-	maxHits = 3
 	// maxStale is the number of configurations with outdated clients that the list names.
 	maxStale = 3
 	// enoughResults limits counting: a search stops after this many results beyond the current page.
@@ -112,6 +110,7 @@ func (v *view) list() error {
 	v.addTypes(&m, f)
 	v.addActions(&m, f)
 	number := paging.Number(v.Ctx, "page")
+	revision := v.Ops.Configs.Revision()
 	found, err := v.find(f, number, paging.PerPage)
 	if last := max(found.Pages(), 1); err == nil && number > last {
 		number = last
@@ -155,11 +154,10 @@ func (v *view) list() error {
 	if f.isByApp() {
 		v.addHeadings(m.Rows, keys)
 	}
-	q, _ := f.query(v.Now.UnixMilli())
-	m.Searched = searchedText(q)
-	if q.Key != "" && m.SetKeyAction != "" && found.Pages() == 1 && len(keys) > 1 {
-		m.SetKeyInAll = i18n.Fill(configs.KeyTextsIn(v.Words).SetInAll, v.Count(len(keys)))
+	if found.Pages() > 1 { // a selection can include the other pages
+		m.Listed = max(m.Listed, revision)
 	}
+	v.addMatches(&m, f, found)
 	v.addColumns(&m, f)
 	if hasAll := f.String() == "" && found.Pages() <= 1; hasAll && !m.Shows.Type {
 		m.Types = nil
@@ -251,15 +249,16 @@ func (v *view) addActions(m *configs.List, f filter) {
 	}
 	m.ExportAction = pathExportSome
 	if v.CanWriteSome(in) {
-		m.DeleteAction, m.SetKeyAction = page.PathDelete, pathSetKey
-		m.Actions = []configs.Link{{Text: w.Tag, Href: pathTag}, {Text: configs.KeyTextsIn(v.Words).SetKey, Href: pathSetKey}, {Text: w.Replace, Href: pathReplace}}
+		m.DeleteAction = page.PathDelete
+		m.Actions = []configs.Link{{Text: w.Tag, Href: pathTag}}
+		m.MatchActions = v.matchActions()
 	}
 	if !v.CanWriteSome(auth.All(auth.Configs)) {
 		return
 	}
 	m.Actions = append(m.Actions, configs.Link{Text: w.Clone, Href: page.PathClone})
 	if !m.All && slices.ContainsFunc(stages, func(s ops.StageInfo) bool { return len(s.Next) > 0 }) {
-		m.Actions = append(m.Actions, configs.Link{Text: environments.TextsIn(v.Words).PromoteMore, Href: page.PathPromote})
+		m.Promote = configs.Link{Text: environments.TextsIn(v.Words).PromoteMore, Href: page.PathPromote}
 	}
 }
 
@@ -276,11 +275,11 @@ func (v *view) showList(m configs.List) error {
 	return v.Render(configs.Results(m))
 }
 
-// find searches the current namespace or every namespace.
-func (v *view) find(f filter, pageNo, size int) (ops.Found, error) {
+// query returns the search of the current namespace or of every namespace.
+func (v *view) query(f filter) (search.Query, error) {
 	q, err := f.query(v.Now.UnixMilli())
 	if err != nil {
-		return ops.Found{}, err
+		return q, err
 	}
 	q.NameNamespaces(func(name string) []string { return v.Ops.Namespaces.Named(v.Caller(), name) })
 	if !f.all {
@@ -289,10 +288,29 @@ func (v *view) find(f filter, pageNo, size int) (ops.Found, error) {
 	if q.Listener != "" {
 		q.HasListener, v.missing = v.Ops.Clients.Listened(v.Ctx.UserContext(), v.Caller(), q.Listener == search.ListenerBehind)
 	}
-	q.Enough = enoughResults
+	return q, nil
+}
+
+// find returns a page of the list.
+func (v *view) find(f filter, pageNo, size int) (ops.Found, error) {
+	q, err := v.query(f)
+	if err != nil {
+		return ops.Found{}, err
+	}
+	q.Enough, q.Least = enoughResults, ops.MaxChangedTogether+1
+	q.CountsMatches, q.MaxHits = true, maxFolded
+	if f.only != "" {
+		q.MaxHits = maxOfOneRow
+	}
 	ctx, cancel := v.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
 	defer cancel()
-	return v.Ops.Configs.Search(ctx, v.Caller(), q, pageNo, size)
+	unsearched, err := v.Ops.Configs.Unsearched(ctx, v.Caller(), q)
+	if err != nil {
+		return ops.Found{}, err
+	}
+	found, err := v.Ops.Configs.Search(ctx, v.Caller(), q, pageNo, size)
+	found.Unsearched = unsearched
+	return found, err
 }
 
 // countReadable returns the number of configurations that the user may read, in one or all namespaces.
@@ -322,7 +340,7 @@ func (v *view) addCount(m *configs.List, f filter, result ops.Found) error {
 	w, found := m.Texts, result.Total
 	searched := f.String()
 	var among string
-	if searched != "" {
+	if searched != "" && result.Count.Matches == 0 {
 		var err error
 		if among, err = v.countReadable(f.all); err != nil {
 			return err
@@ -335,6 +353,8 @@ func (v *view) addCount(m *configs.List, f filter, result ops.Found) error {
 		m.FirstSteps = v.firstSteps(m.NewHref)
 	case searched == "":
 		m.Count = i18n.Fill(w.Total, v.total(result))
+	case result.Count.Matches > 0:
+		m.Count = v.countMatches(result)
 	case result.More:
 		m.Count = i18n.Fill(w.FoundMore, v.Count(found), among)
 	default:
@@ -433,40 +453,29 @@ func (v *view) filterLink(f filter, operator, value string) configs.Link {
 	return configs.Link{Text: value, Href: f.href(v.Namespace), Label: i18n.Fill(configs.TextsIn(v.Words).FilterBy, term)}
 }
 
-// addHit adds a search hit to a row: the field or line that matched, with the match highlighted.
+// addHit highlights a word in the name of a row, or adds the group or description in which it was found.
 func (v *view) addHit(row *configs.Row, h *search.Hit, k config.Key) {
 	w := configs.TextsIn(v.Words)
-	text := highlight(h)
+	if h.Field == search.FieldContent {
+		return
+	}
+	out := configs.Hit{Location: w.HitDesc, Text: highlight(h.Text, h.From, h.To)}
 	if h.Field == search.FieldDataID {
 		if h.Text == k.DataID {
-			row.Name = text
+			row.Name = out.Text
 		}
 		return
 	}
-	if len(row.Hits) == maxHits {
-		return
-	}
-	out := configs.Hit{Path: h.Path, Text: text}
-	switch h.Field {
-	case search.FieldGroup:
+	if h.Field == search.FieldGroup {
 		out.Location = w.HitGroup
-	case search.FieldDesc:
-		out.Location = w.HitDesc
-	default:
-		line := strconv.Itoa(h.Line)
-		out.Location, out.Href = i18n.Fill(w.HitLine, line), page.ConfigURL(k, page.TabContent)+"#l"+line
-		if h.Gray != "" {
-			out.Location, out.Href = i18n.Fill(w.HitVariant, h.Gray)+", "+out.Location, page.ConfigURL(k, page.TabContent)
-		}
 	}
-	if slices.ContainsFunc(row.Hits, func(o configs.Hit) bool { return o.Location == out.Location && slices.Equal(o.Text, out.Text) }) {
-		return
+	if !slices.ContainsFunc(row.Hits, func(o configs.Hit) bool { return o.Location == out.Location }) {
+		row.Hits = append(row.Hits, out)
 	}
-	row.Hits = append(row.Hits, out)
 }
 
-func highlight(h *search.Hit) (list []configs.TextPart) {
-	for _, p := range []configs.TextPart{{Text: h.Text[:h.From]}, {Text: h.Text[h.From:h.To], Highlighted: true}, {Text: h.Text[h.To:]}} {
+func highlight(text string, from, to int) (list []configs.TextPart) {
+	for _, p := range []configs.TextPart{{Text: text[:from]}, {Text: text[from:to], Highlighted: true}, {Text: text[to:]}} {
 		if p.Text != "" {
 			list = append(list, p)
 		}
@@ -508,9 +517,10 @@ func (v *view) addColumns(m *configs.List, f filter) {
 	add(true, v.sortable(f, "name", w.DataID))
 	add(m.Shows.Group, v.sortable(f, "group", w.Group))
 	add(m.All, components.Column{Text: w.Namespace})
-	add(m.Shows.Type, components.Column{Text: w.Type})
-	add(m.Shows.Desc, components.Column{Text: m.Texts.ColumnDesc})
-	add(m.Shows.Owner, components.Column{Text: w.Owner})
+	add(m.HasMatches, components.Column{Text: configs.MatchTextsIn(v.Words).Column})
+	add(m.Shows.Type && !m.HasMatches, components.Column{Text: w.Type})
+	add(m.Shows.Desc && !m.HasMatches, components.Column{Text: m.Texts.ColumnDesc})
+	add(m.Shows.Owner && !m.HasMatches, components.Column{Text: w.Owner})
 	add(m.Shows.Outcome, components.Column{Text: m.Texts.ColumnListeners})
 	add(true, v.sortable(f, "modified", w.Changed))
 }

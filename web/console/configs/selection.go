@@ -2,6 +2,8 @@ package configs
 
 import (
 	"cmp"
+	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -25,8 +27,15 @@ import (
 const (
 	pathExportSome = page.PathConfigs + "/export"
 	pathTag        = page.PathConfigs + "/tag"
-	pathReplace    = page.PathConfigs + "/replace"
-	maxSelected    = 500
+	// selectTimeout limits the search for the whole result, which may have to hide the secrets of each configuration.
+	selectTimeout = 6 * page.SearchTimeout
+)
+
+// The fields of a selection. With fieldEvery, it is the result of the search without the rows and matches in fieldExcept.
+const (
+	fieldRow, fieldMatch         = "row", "match"
+	fieldEvery, fieldExcept      = "every", "except"
+	fieldSearch, fieldEverywhere = "search", "everywhere"
 )
 
 // withSelected calls `serve` with the selected configurations that the user may read. If `action` is auth.Write,
@@ -44,11 +53,8 @@ func withSelected(action string, serve func(*view, []config.Key) error) func(*vi
 		if err != nil {
 			return err
 		}
-		if len(keys) == 0 && !v.IsWrite() {
-			return v.backToList()
-		}
 		if len(keys) == 0 {
-			return v.DoneWith(v.backToListURL(), page.Flash{Text: configs.TextsIn(v.Words).NoneSelected, Bad: true})
+			return v.nothingSelected(configs.TextsIn(v.Words).NoneSelected)
 		}
 		allowed := slices.DeleteFunc(slices.Clone(keys), func(k config.Key) bool { return !v.offers(action, k) })
 		if len(allowed) == 0 {
@@ -59,6 +65,14 @@ func withSelected(action string, serve func(*view, []config.Key) error) func(*vi
 	}
 }
 
+// nothingSelected returns to the list, with a message if the user has sent a form.
+func (v *view) nothingSelected(message string) error {
+	if !v.IsWrite() {
+		return v.backToList()
+	}
+	return v.DoneWith(v.backToListURL(), page.Flash{Text: message, Bad: true})
+}
+
 // offers reports whether a page lists a configuration for an action: the user may view it and, for auth.Write, change it.
 func (v *view) offers(action string, k config.Key) bool {
 	c := v.Caller()
@@ -67,26 +81,65 @@ func (v *view) offers(action string, k config.Key) bool {
 
 func (v *view) backToList() error { return v.Redirect(page.ListURL(v.Namespace, "", false)) }
 
-// selected returns the rows selected in the form. It returns an Invalid fault if the form data is malformed.
-func (v *view) selected() (keys []config.Key, err error) {
+// selection returns what is selected in the list. It returns an Invalid fault if the form data is malformed.
+func (v *view) selection() (s ops.Selection, err error) {
 	v.Namespace = cmp.Or(v.Value("ns"), v.Namespace)
-	rows := v.Values("row")
-	if !v.HasForm() {
-		rows = []string{v.Ctx.Query("row")}
+	s.All = v.Value(fieldEvery) != ""
+	ids := slices.Concat(v.selectedIDs(fieldRow), v.selectedIDs(fieldMatch))
+	if s.All {
+		ids = v.selectedIDs(fieldExcept)
 	}
-	for _, id := range rows {
-		if id == "" {
-			continue
-		}
-		k, err := rowKey(id)
+	for _, id := range ids {
+		pick, err := parsePick(id)
 		if err != nil {
-			return nil, err
+			return s, err
 		}
-		if keys = append(keys, k); len(keys) > maxSelected {
-			return nil, fault.New(fault.Invalid, "too many configurations selected: the limit is %d", maxSelected)
-		}
+		s.Picks = append(s.Picks, pick)
 	}
-	return keys, nil
+	s.Query, err = v.query(filter{text: v.Value(fieldSearch), all: v.Value(fieldEverywhere) != ""})
+	return s, err
+}
+
+// selectedIDs returns the values of a field of the selection. An address can have one of each.
+func (v *view) selectedIDs(field string) []string {
+	ids := v.Values(field)
+	if !v.HasForm() {
+		ids = []string{v.Ctx.Query(field)}
+	}
+	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return id == "" })
+}
+
+// selected returns the configurations that are selected, or have a selected match.
+func (v *view) selected() ([]config.Key, error) {
+	s, err := v.selection()
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := v.WithTimeout(v.Ctx.UserContext(), selectTimeout)
+	defer cancel()
+	return v.Ops.Configs.SelectedKeys(ctx, v.Caller(), s)
+}
+
+// matchID returns the value of the checkbox for some matches of a row. It includes a digest of the search, so that a browser
+// doesn't keep the box ticked for the match with the same number in another search.
+func matchID(rowID string, revision uint64, searchDigest string, first, last int) string {
+	return fmt.Sprintf("%s&revision=%d&search=%s&matches=%d-%d", rowID, revision, searchDigest, first, last)
+}
+
+// parsePick parses a result of page.RowID or matchID.
+func parsePick(id string) (p ops.Pick, err error) {
+	if p.Key, err = rowKey(id); err != nil {
+		return p, err
+	}
+	q, _ := url.ParseQuery(id) // rowKey has checked it
+	if !q.Has("matches") {
+		return p, nil
+	}
+	_, err = fmt.Sscanf(q.Get("revision")+" "+q.Get("matches"), "%d %d-%d", &p.Revision, &p.First, &p.Last)
+	if err != nil || p.First < 1 {
+		return p, fault.New(fault.Invalid, "invalid form data: not a match")
+	}
+	return p, nil
 }
 
 // backToListURL returns the URL of the list that the form was submitted from.
@@ -128,7 +181,7 @@ func (v *view) reviewOf(action, one, many string, keys []config.Key) *review.Rev
 		r.Heading = i18n.Fill(many, v.Count(len(keys)))
 	}
 	for _, k := range keys {
-		r.Hidden = append(r.Hidden, [2]string{"row", page.RowID(k)})
+		r.Hidden = append(r.Hidden, [2]string{fieldRow, page.RowID(k)})
 	}
 	if v.omitted > 0 {
 		r.Notes = []string{i18n.Fill(w.Omitted, v.Count(v.omitted))}

@@ -284,6 +284,7 @@ func (v *view) showResult(u *upload, result *views.Outcome) error {
 	text := i18n.Fill(w.DoneText, v.Count(result.Succeeded), u.Name, v.NamespaceName(u.Namespace))
 	m := views.Result{Import: v.importPage(u, w.DoneTitle, text), Outcome: *result, ConfigsHref: page.ListURL(u.Namespace, "", false)}
 	m.Next = v.nextStages(u.Namespace)
+	m.UndoAction = page.PathChangeSet
 	return v.Render(views.ResultPage(m))
 }
 

@@ -213,10 +213,10 @@ func (r *importReview) submit() error {
 	return r.Submit(selected, review.Writer{Write: r.write})
 }
 
-// write imports the selected files independently of each other, and reports on all items.
+// write imports the selected files, and reports on all items.
 func (r *importReview) write(selected []review.File) error {
 	changes := review.Changes(selected)
-	plan, err := r.Ops.Configs.Apply(r.Ctx.UserContext(), r.Caller(), changes, ops.Options{Each: true, KeepKeys: r.keepsKeys()}, "")
+	plan, err := r.Ops.Configs.ApplyImport(r.Ctx.UserContext(), r.Caller(), changes, r.keepsKeys())
 	report := plan.Report(changes)
 	if plan.Written == 0 { // the file stays for another attempt
 		if err != nil {
@@ -226,11 +226,12 @@ func (r *importReview) write(selected []review.File) error {
 			return report.Failed[0].Fault
 		}
 	}
-	return r.finish(changes, report, err)
+	return r.finish(changes, report, plan.Set, err)
 }
 
-// finish completes the report of the changes with the other items, and shows it. err is why the import stopped early.
-func (r *importReview) finish(changes []ops.Change, report importexport.Report, err error) error {
+// finish completes the report of the changes with the other items, and shows it. `set` is their change set, "" for none.
+// err is why the import stopped early.
+func (r *importReview) finish(changes []ops.Change, report importexport.Report, set string, err error) error {
 	report.Unrecognized = r.archive.Unrecognized
 	report.Ignored = r.archive.Ignored
 	tried := make(map[config.Key]bool)
@@ -247,6 +248,7 @@ func (r *importReview) finish(changes []ops.Change, report importexport.Report, 
 		}
 	}
 	result := r.view.outcomeOf(r.upload, report)
+	result.Set = set
 	if err == nil {
 		var absent []config.Key
 		absent, err = r.Ops.Stages.FinishImport(r.Ctx.UserContext(), r.Caller(), r.Namespace, ops.KeysOf(review.Changes(r.items)))

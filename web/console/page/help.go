@@ -27,7 +27,7 @@ var helpPages = map[string]string{
 	PathCompare:                    "reference/console.md#promote-changes",
 	PathPromote:                    "reference/console.md#promote-changes",
 	PathConfig + "/" + TabKeys:     "reference/console.md#keys-by-stage",
-	PathConfigs + "/set-key":       "console.md#change-several-configurations",
+	PathConfigs + "/set-value":     "console.md#change-several-configurations",
 	PathImportExport:               "import.md",
 	PathRules:                      "validation.md#validation-rules",
 	PathNamespaces:                 "reference/console.md#namespaces",

@@ -160,7 +160,8 @@ func (v *view) keys(ctx context.Context, text string) (list []entry, exact bool)
 	var found ops.Found
 	for _, within := range []string{v.Namespace, ""} {
 		if len(found.Items) == 0 { // after a timeout, the search of contents is still offered
-			found, _ = v.Ops.Configs.Search(ctx, v.Caller(), search.Query{Key: text, Within: within, Enough: 1}, 1, maxEntries)
+			q := search.Query{Key: text, IsKeyPartial: true, Within: within, Enough: 1, SkipHits: true}
+			found, _ = v.Ops.Configs.Search(ctx, v.Caller(), q, 1, maxEntries)
 		}
 	}
 	var partial []entry

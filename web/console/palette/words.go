@@ -110,7 +110,7 @@ func (v *view) candidates(ctx context.Context, words []string) (keys []config.Ke
 			named, _ := v.Ops.Configs.Named(ctx, v.Caller(), word+" "+within, maxEntries)
 			keys = append(keys, named...)
 		}
-		q := search.Query{Terms: search.Terms{Words: r.words}, Within: r.namespace, Enough: 1}
+		q := search.Query{Terms: search.Terms{Words: r.words}, Within: r.namespace, Enough: 1, SkipHits: true}
 		found, _ := v.Ops.Configs.Search(ctx, v.Caller(), q, 1, search.MaxMatches)
 		for _, m := range found.Items {
 			keys = append(keys, m.Key)

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"context"
 	"runtime"
 	"slices"
@@ -17,9 +18,10 @@ type Row struct {
 	Key config.Key
 	// Item is its current content. Formal is nil if only canaries were published.
 	Item *config.Item
-	// Hits has the first match of each search word, followed by the first match of the searched key and
-	// value.
+	// Hits has the words that were found in names or in the description, followed by the matches in the contents.
 	Hits []Hit
+	// Matches is the number of matches. Hits has fewer if Query.MaxHits was reached.
+	Matches int
 }
 
 // Result is one page of results, in the order of the query.
@@ -28,7 +30,19 @@ type Result struct {
 	// More reports whether the search ended early, because of Query.Enough or a timeout. Total then counts only the
 	// results found so far, and more may follow them.
 	More bool
+	// Count is set for Query.CountsMatches.
+	Count Count
 }
+
+// Count is the number of matches in all results, and of the configurations that have some.
+type Count struct {
+	Matches, Configs int
+	// IsPartial means that some results were too many to be counted.
+	IsPartial bool
+}
+
+// maxCountedBytes is the size of the contents beyond a page whose matches are counted.
+const maxCountedBytes = 8 << 20
 
 // MaxSize is the maximum number of rows per page.
 const MaxSize = 500
@@ -54,6 +68,12 @@ func (x *Index) Find(ctx context.Context, q Query, page, size int) (Result, erro
 	return out, err
 }
 
+// FindAll returns the first `most` configurations that match q, without hits. It is like Find otherwise.
+func (x *Index) FindAll(ctx context.Context, q Query, most int) (Result, error) {
+	q.Enough, q.SkipHits, q.CountsMatches = 1, true, false
+	return x.find(ctx, q, 0, most)
+}
+
 // findNamesFirst is like find, but the configurations that have all words in their data ID come before the others.
 func (x *Index) findNamesFirst(ctx context.Context, q Query, from, size int) (Result, error) {
 	words := q.wordsOf(&q.Terms)
@@ -76,6 +96,9 @@ func (x *Index) findNamesFirst(ctx context.Context, q Query, from, size int) (Re
 	}
 	rest.Items = append(first.Items, rest.Items...)
 	rest.Total += first.Total
+	rest.Count.Matches += first.Count.Matches
+	rest.Count.Configs += first.Count.Configs
+	rest.Count.IsPartial = rest.Count.IsPartial || first.Count.IsPartial
 	return rest, err
 }
 
@@ -99,7 +122,7 @@ func (x *Index) find(ctx context.Context, q Query, from, size int) (out Result, 
 		if total, counted = x.countByGroup(m); counted {
 			enough = least
 		} else if q.Enough > 0 {
-			enough = from + size + q.Enough
+			least, enough = max(least, q.Least), from+size+q.Enough
 		}
 		var err error
 		if list, spans, out.More, err = x.scan(ctx, m, &list, spans, least, enough); err != nil {
@@ -113,7 +136,39 @@ func (x *Index) find(ctx context.Context, q Query, from, size int) (out Result, 
 	}
 	out.Total = total
 	out.Items = x.load(m, q.pick(&list, spans, from, size))
+	if q.CountsMatches && q.SearchesContents() {
+		out.Count = x.countMatches(m, out.Items, q.pick(&list, spans, 0, total))
+	}
 	return out, nil
+}
+
+// countMatches counts the matches of all results, of which those on the page are counted already.
+func (x *Index) countMatches(m *matcher, page []Row, all []config.Key) (c Count) {
+	add := func(r Row) {
+		c.Matches += r.Matches
+		c.Configs += min(r.Matches, 1)
+	}
+	isCounted := make(map[config.Key]bool, len(page))
+	for _, r := range page {
+		isCounted[r.Key] = true
+		add(r)
+	}
+	left := maxCountedBytes
+	for _, k := range all {
+		it := x.source.Get(k)
+		if it == nil || isCounted[k] {
+			continue
+		}
+		if c.IsPartial = left < 0; c.IsPartial {
+			break
+		}
+		add(m.row(k, it, 0))
+		contents(k, it, func(_ string, _ syntax, content []byte) bool {
+			left -= len(content)
+			return false
+		})
+	}
+	return c
 }
 
 // countByGroup counts the results of a query without a scan, using the ByGroup ordering. It is for queries with any
@@ -132,9 +187,16 @@ func (x *Index) countByGroup(m *matcher) (total int, ok bool) {
 // load returns the configurations with these keys. It omits those that were deleted since the search.
 func (x *Index) load(m *matcher, keys []config.Key) []Row {
 	out := make([]Row, 0, len(keys))
+	left := cmp.Or(m.q.MaxHits, maxHits)
 	for _, k := range keys {
-		if it := x.source.Get(k); it != nil {
-			out = append(out, Row{Key: k, Item: it, Hits: m.hits(k, it)})
+		switch it := x.source.Get(k); {
+		case it == nil:
+		case m.q.SkipHits:
+			out = append(out, Row{Key: k, Item: it})
+		default:
+			row := m.row(k, it, FirstHits+left)
+			left -= min(max(row.Matches-FirstHits, 0), left)
+			out = append(out, row)
 		}
 	}
 	return out

@@ -43,7 +43,25 @@ func (k *keyName) mayBeIn(content []byte) bool {
 	return true
 }
 
-// inPath reports whether a path contains the key. Another spelling must start at a word, or "test" would be in
+// isPartOf reports whether a path has the key as one or several whole parts: port is in server.port and in port[0], but not in
+// support or port-range. This is the rule of the operator key:.
+func (k *keyName) isPartOf(path []byte) bool {
+	if k.bare == nil || !k.bare.withDashes(path, nil) {
+		return k.bare == nil && k.index(path) >= 0
+	}
+	path = withoutDashes(path)
+	isBoundary := func(at int) bool {
+		return at == 0 || at == len(path) || strings.IndexByte(".[]@", path[at-1]) >= 0 || strings.IndexByte(".[]", path[at]) >= 0
+	}
+	for at := k.bare.next(path, 0); at < len(path); at = k.bare.next(path, at+1) {
+		if isBoundary(at) && isBoundary(at+len(k.bare.lower)) {
+			return true
+		}
+	}
+	return false
+}
+
+// inPath reports whether a path contains the key anywhere. Another spelling must start at a word, or "test" would be in
 // create-stock.
 func (k *keyName) inPath(path []byte) bool {
 	if k.bare == nil {

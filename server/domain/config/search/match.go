@@ -58,6 +58,21 @@ type word struct {
 type pair struct {
 	key   *keyName
 	value *needle
+	// isKeyPartial is Query.IsKeyPartial.
+	isKeyPartial bool
+}
+
+// fits reports whether a key with its value is one that is searched for.
+func (p *pair) fits(path, value []byte) bool {
+	switch {
+	case p.value != nil && p.value.index(value) < 0:
+		return false
+	case p.key == nil:
+		return true
+	case p.isKeyPartial:
+		return p.key.inPath(path)
+	}
+	return p.key.isPartOf(path)
 }
 
 func newMatcher(q Query) *matcher {
@@ -71,13 +86,14 @@ func newMatcher(q Query) *matcher {
 	m.by = newParts(q.Terms.By, q.Not.By)
 	if q.Key != "" || q.Value != "" {
 		m.pair = newPair(q.Key, q.Value)
+		m.pair.isKeyPartial = q.IsKeyPartial
 	}
 	for _, t := range []Terms{q.Terms, q.Not} {
 		if len(t.Types)+len(t.Tags)+len(t.Attributes)+len(t.By) > 0 {
 			m.attributes = true
 		}
 	}
-	m.attributes = m.attributes || q.ChangedAfterMs != 0 || q.ChangedBeforeMs != 0
+	m.attributes = m.attributes || q.Only != nil || q.ChangedAfterMs != 0 || q.ChangedBeforeMs != 0
 	m.all = !m.attributes && len(m.words)+len(m.not) == 0 && m.pair == nil && q.Listener == ""
 	return m
 }
@@ -140,6 +156,9 @@ func (m *matcher) fitsByName(names []byte) bool {
 // fits reports whether the configuration k, which existed when the search began, matches the query.
 func (m *matcher) fits(k config.Key, source *Source, s *scratch) bool {
 	if !m.groups.fit(k.Group) || !m.fitListeners(k) {
+		return false
+	}
+	if m.q.Only != nil && k != *m.q.Only {
 		return false
 	}
 	names := append(append(append(s.names[:0], k.DataID...), 0), k.Group...)
@@ -251,7 +270,7 @@ func (m *matcher) fitAttributes(it *config.Item) bool {
 		e = &none
 	}
 	anyTag := func(list []string) bool {
-		return slices.ContainsFunc(e.Tags, func(t string) bool { return same(list, t) })
+		return slices.ContainsFunc(e.Tags, func(t string) bool { return same(list, strings.TrimSpace(t)) })
 	}
 	t, not := &m.q.Terms, &m.q.Not
 	at := changedMs(it)
@@ -327,14 +346,13 @@ func (w *word) inContents(k config.Key, it *config.Item) bool {
 type place struct {
 	found  bool
 	offset int
-	exact  bool   // `offset` is the match itself, not just its line or key
-	path   string // of the matching key, unless the place is exact
+	path   string // of the matching key, "" if the text itself was found
 }
 
 // find returns the position of the word in a content, either as text or in a key or value.
 func (w *word) find(t syntax, content []byte) place {
 	if i := w.index(content); i >= 0 {
-		return place{found: true, offset: i, exact: true}
+		return place{found: true, offset: i}
 	}
 	return w.findDecoded(t, content)
 }
@@ -357,7 +375,7 @@ func (p *pair) inContents(k config.Key, it *config.Item) bool {
 	return contents(k, it, func(_ string, t syntax, content []byte) bool { return p.find(t, content).found })
 }
 
-// find returns the position of the first entry whose path contains the key and whose value contains the value.
+// find returns the position of the first entry that fits.
 func (p *pair) find(t syntax, content []byte) place {
 	written := func() bool {
 		return (p.value == nil || p.value.index(content) >= 0) && (p.key == nil || p.key.mayBeIn(content))
@@ -365,9 +383,7 @@ func (p *pair) find(t syntax, content []byte) place {
 	if t == plain || !written() && !hasEscapes(t, content) {
 		return place{}
 	}
-	return findKey(t, content, func(path, value []byte) bool {
-		return (p.value == nil || p.value.index(value) >= 0) && (p.key == nil || p.key.inPath(path))
-	})
+	return findKey(t, content, p.fits)
 }
 
 // findKey returns the position of the first entry that matches.

@@ -158,7 +158,7 @@ func TestFindMatchesNaiveSearch(t *testing.T) {
 				var got []string
 				for _, row := range r.Items {
 					got = append(got, row.Key.String())
-					if len(row.Hits) != len(q.Terms.Words) {
+					if (len(row.Hits) == 0) != (len(q.Terms.Words) == 0) {
 						t.Errorf("%s has %d hits for %d words", row.Key, len(row.Hits), len(q.Terms.Words))
 					}
 				}
@@ -299,6 +299,9 @@ func FuzzWalk(f *testing.F) {
 			}
 			for _, row := range r.Items {
 				for _, hit := range row.Hits {
+					if hit.Start > hit.End || hit.End > len(content) || hit.ValueFrom > hit.ValueTo || hit.ValueTo > len(hit.Value) {
+						t.Fatalf("%+v", hit)
+					}
 					if hit.From < 0 || hit.To < hit.From || hit.To > len(hit.Text) || len(hit.Text) > maxText {
 						t.Fatalf("%+v", hit)
 					}

@@ -19,6 +19,8 @@ type Query struct {
 	PatternsOnly bool
 	// Within is the ID of the only namespace to search. "" means all namespaces.
 	Within string
+	// Only, if set, is the only configuration to search.
+	Only *config.Key
 	// Keep, if set, reports whether a configuration may be returned. It must not block.
 	Keep func(config.Key) bool
 	// KeepGroup, if set, returns how many configurations of a group Keep accepts, so that the search can skip
@@ -33,10 +35,20 @@ type Query struct {
 	// Enough, if not 0, lets the search end early once it has found this many results beyond the requested page.
 	// The search may end sooner if it must hide secrets to check the results. See Result.More.
 	Enough int
-	// Key and Value must occur in the same line of a content: Key in the full path of a key
+	// Least is the number of results before which Enough doesn't end the search.
+	Least int
+	// MaxHits limits the matches that the rows of a page list together, beyond the FirstHits of each. The default is 100,000.
+	// SkipHits is for callers that need neither hits nor their number.
+	MaxHits  int
+	SkipHits bool
+	// CountsMatches also counts the matches of the other pages; see Result.Count.
+	CountsMatches bool
+	// Key and Value must occur in the same line of a content: Key as whole parts of the path of a key
 	// (spring.redis.host, list[0].name) in any spelling, and Value in its value. Only yaml, json, toml,
 	// properties and xml contents have keys.
 	Key, Value string
+	// IsKeyPartial lets Key match within a part, too, for suggestions while a user types.
+	IsKeyPartial bool
 	// ChangedAfterMs and ChangedBeforeMs limit the time of the last change, including canaries. 0 means no
 	// limit.
 	ChangedAfterMs, ChangedBeforeMs int64
@@ -50,6 +62,12 @@ type Query struct {
 	Descending bool
 	// NamesFirst puts the results that have all words in their data ID before the others. Order applies within both parts.
 	NamesFirst bool
+}
+
+// SearchesContents reports whether the query looks for something in contents, so that its results can have matches.
+func (q *Query) SearchesContents() bool {
+	isText := func(word string) bool { return !q.PatternsOnly || !slices.Contains(q.Terms.Patterns, word) }
+	return q.Key != "" || q.Value != "" || slices.ContainsFunc(q.Terms.Words, isText)
 }
 
 // Kept says whether Query.Keep accepts some, none or all of the configurations in a group or namespace.

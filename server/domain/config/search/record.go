@@ -65,9 +65,7 @@ func (r *Record) hasAll(m *matcher) bool {
 		return false
 	}
 	p := m.pair
-	return p == nil || slices.ContainsFunc(r.Settings, func(s Setting) bool {
-		return (p.key == nil || p.key.inPath([]byte(s.Key))) && (p.value == nil || p.value.in(s.Value))
-	})
+	return p == nil || slices.ContainsFunc(r.Settings, func(s Setting) bool { return p.fits([]byte(s.Key), []byte(s.Value)) })
 }
 
 // MatchesAll reports whether the text of a query had no conditions.

@@ -181,6 +181,11 @@ func TestFindByQuery(t *testing.T) {
 	}
 }
 
+func withoutMatch(h Hit) Hit {
+	h.ContentMatch = ContentMatch{}
+	return h
+}
+
 func TestHitsReportPositions(t *testing.T) {
 	h := shopFixture()
 	h.put(entry("dev/x/long", strings.Repeat("a", 500)+" needle "+strings.Repeat("b", 500)))
@@ -202,7 +207,7 @@ func TestHitsReportPositions(t *testing.T) {
 		r := find(t, h, c.text)
 		if len(r.Items) != 1 || len(r.Items[0].Hits) != 1 {
 			t.Errorf("%s: %+v", c.text, r.Items)
-		} else if got := r.Items[0].Hits[0]; got != c.want {
+		} else if got := withoutMatch(r.Items[0].Hits[0]); got != c.want {
 			t.Errorf("%s is at\n%+v, not\n%+v", c.text, got, c.want)
 		}
 	}

@@ -172,7 +172,7 @@ func namesAndAttributes(k config.Key, it *config.Item) string {
 	}
 	texts = append(texts, changedBy(it), exactValue(e.Type))
 	for _, tag := range e.Tags {
-		texts = append(texts, exactValue(tag))
+		texts = append(texts, exactValue(strings.TrimSpace(tag)))
 	}
 	for _, f := range config.AttributeFields {
 		texts = append(texts, e.Get(f.ID))

@@ -20,13 +20,24 @@ func walkAll(t syntax, content []byte, f visit) {
 		more = f(path, value, start)
 		return more
 	})
-	switch {
-	case !more || len(content) > maxParsed:
-	case t == yaml && (startsName(content, '&') && startsName(content, '*') || bytes.Contains(content, []byte("<<:"))):
-		walkParsed(format.YAML, content, f)
-	case t == toml && bytes.IndexByte(content, '{') >= 0:
-		walkParsed(format.TOML, content, f)
+	if !more {
+		return
 	}
+	if parsed, isNeeded := parserFor(t, content); isNeeded {
+		walkParsed(parsed, content, f)
+	}
+}
+
+// parserFor returns the format of a content, if that may have keys which only a parser finds.
+func parserFor(t syntax, content []byte) (_ format.Type, isNeeded bool) {
+	switch {
+	case len(content) > maxParsed:
+	case t == yaml:
+		return format.YAML, startsName(content, '&') && startsName(content, '*') || bytes.Contains(content, []byte("<<:"))
+	case t == toml:
+		return format.TOML, bytes.IndexByte(content, '{') >= 0
+	}
+	return "", false
 }
 
 // startsName reports whether YAML content may have an anchor or alias, whose names start with the given mark.

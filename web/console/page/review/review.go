@@ -39,6 +39,8 @@ type Review struct {
 	CanWait bool
 	// Atomic makes the changes one change set, however large, and offers its undo in the message.
 	Atomic bool
+	// ExpectsRefusals is for an Atomic review of files that the user hasn't chosen, so that a refused one is no partial result.
+	ExpectsRefusals bool
 	// AwaitsInput means that the changes are unknown until the user has filled in the inputs.
 	AwaitsInput bool
 	// Typed is a text that the user must type, if the namespace doesn't require one.

@@ -49,7 +49,7 @@ func (r *Review) refused() []File {
 // spreads reports whether the files can have different results: they and the refused ones are in several namespaces, or the
 // review promises one change and leaves some out.
 func (r *Review) spreads(files []File) bool {
-	isPartial := r.Atomic && len(r.refused()) > 0
+	isPartial := r.Atomic && !r.ExpectsRefusals && len(r.refused()) > 0
 	isWide := len(namespacesOf(append(r.refused(), files...))) > 1
 	return isPartial || isWide
 }

@@ -1,0 +1,273 @@
+package configs
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/content/format"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/search"
+	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/views/components"
+	"github.com/nacre-server/nacre/views/configs"
+	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/review"
+	"github.com/nacre-server/nacre/web/console/page/textview"
+)
+
+const (
+	pathSetValue   = page.PathConfigs + "/set-value"
+	pathReplace    = page.PathConfigs + "/replace"
+	pathRemoveKeys = page.PathConfigs + "/remove-keys"
+	// maxNamed is the number of matches that a note names for each configuration.
+	maxNamed = 10
+)
+
+func (v *view) matchActions() []configs.Link {
+	w := configs.MatchTextsIn(v.Words)
+	return []configs.Link{{Text: w.SetValue, Href: pathSetValue}, {Text: w.Replace, Href: pathReplace}, {Text: w.RemoveKey, Href: pathRemoveKeys}}
+}
+
+// matchReview is the review of an action on the selected matches.
+type matchReview struct {
+	*review.Review
+	view     *view
+	w        *configs.MatchTexts
+	query    search.Query
+	selected []ops.Selected
+	// changed counts the matches that change in each configuration, and skipped names the others.
+	changed map[config.Key]int
+	skipped map[ops.SkipReason][]string
+}
+
+// withMatches calls `serve` with a review of the selected matches that has no heading and no files yet.
+func withMatches(serve func(*view, *matchReview) error) func(*view) error {
+	return func(v *view) error {
+		expired, err := v.LoadForm()
+		if err != nil {
+			return err
+		}
+		if expired {
+			return review.Expired(v.Request, v.backToListURL())
+		}
+		selection, err := v.selection()
+		if err != nil {
+			return err
+		}
+		ctx, cancel := v.WithTimeout(v.Ctx.UserContext(), selectTimeout)
+		defer cancel()
+		r := &matchReview{view: v, w: configs.MatchTextsIn(v.Words), query: selection.Query}
+		r.changed, r.skipped = make(map[config.Key]int), make(map[ops.SkipReason][]string)
+		if r.selected, err = v.Ops.Configs.SelectedMatches(ctx, v.Caller(), selection); err != nil {
+			return err
+		}
+		if len(r.selected) == 0 {
+			return v.nothingSelected(r.w.NoneSelected)
+		}
+		unsearched, err := v.Ops.Configs.Unsearched(ctx, v.Caller(), selection.Query)
+		if err != nil {
+			return err
+		}
+		r.start(unsearched)
+		return serve(v, r)
+	}
+}
+
+// start creates the review. Its form repeats the selection, so that each step finds the matches in the same way.
+func (r *matchReview) start(unsearched []config.Key) {
+	v := r.view
+	r.Review = v.reviewOf("", "", "", nil)
+	r.Gradual, r.Atomic = true, true
+	for _, name := range []string{fieldSearch, fieldEverywhere, fieldEvery} {
+		if value := v.Value(name); value != "" {
+			r.Hidden = append(r.Hidden, [2]string{name, value})
+		}
+	}
+	for _, name := range []string{fieldRow, fieldMatch, fieldExcept} {
+		for _, id := range v.selectedIDs(name) {
+			r.Hidden = append(r.Hidden, [2]string{name, id})
+		}
+	}
+	files := i18n.Fill(r.w.Configs, v.Count(len(r.selected)))
+	r.Lead = i18n.Fill(r.w.Found, i18n.Fill(r.w.Matches, v.Count(r.countSelected())), files)
+	if u := v.unsearched(unsearched); u != nil {
+		r.Notes = append(r.Notes, u.Text+" "+review.FirstNames(dataIDs(unsearched)))
+	}
+}
+
+func dataIDs(keys []config.Key) []string {
+	names := make([]string, len(keys))
+	for i, k := range keys {
+		names[i] = k.DataID
+	}
+	return names
+}
+
+func (r *matchReview) countSelected() (n int) {
+	for _, s := range r.selected {
+		n += len(s.Hits)
+	}
+	return n
+}
+
+// tokenOf identifies the selected matches of a version, and the inputs that the user must have seen the result of.
+func tokenOf(s ops.Selected, inputs ...any) string {
+	for _, h := range s.Hits {
+		inputs = append(inputs, h.Number, h.Path)
+	}
+	return review.Token(append(inputs, s.Key, s.Revision)...)
+}
+
+// add adds the file of an edit, or of the error that refuses it.
+func (r *matchReview) add(s ops.Selected, token string, edit ops.MatchEdit, err error) *review.File {
+	f := review.File{Change: edit.Change, NoDiff: edit.Change.IfRevision == 0}
+	f.Token, f.Checked = token, true
+	switch {
+	case err != nil:
+		f.Problem = r.ErrorText(err)
+	case edit.Changed == 0:
+		f.Skipped, f.State = true, components.State{Kind: "off", Text: r.w.NotChanged}
+	default:
+		r.changed[s.Key] = edit.Changed
+		f.Notes = []string{i18n.Fill(r.w.Matches, r.Count(edit.Changed))}
+	}
+	names := make(map[ops.SkipReason][]string)
+	for i := range edit.Skipped {
+		m := &edit.Skipped[i]
+		names[m.Reason] = append(names[m.Reason], r.nameOf(&m.Hit))
+	}
+	for reason, list := range names {
+		r.skipped[reason] = append(r.skipped[reason], i18n.Fill(r.w.SkippedIn, r.list(list), s.Key.DataID))
+	}
+	r.Files = append(r.Files, f)
+	return &r.Files[len(r.Files)-1]
+}
+
+func (r *matchReview) nameOf(h *search.Hit) string {
+	if h.IsKey && h.Gray == "" {
+		return textview.Short(h.Path)
+	}
+	return r.view.placeOf(h)
+}
+
+// list joins up to maxNamed names, and counts the others.
+func (r *matchReview) list(names []string) string {
+	if more := len(names) - maxNamed; more > 0 {
+		names = append(names[:maxNamed:maxNamed], i18n.Fill(r.w.More, r.Count(more)))
+	}
+	return strings.Join(names, ", ")
+}
+
+// addWaiting lists the selected matches while the action lacks its input.
+func (r *matchReview) addWaiting(s ops.Selected) *review.File {
+	f := review.File{NoDiff: true}
+	f.Change.Key = s.Key
+	var names []string
+	for i := range s.Hits {
+		h := &s.Hits[i]
+		text := h.Text
+		if h.IsKey {
+			text = h.Value
+		}
+		names = append(names, i18n.Fill(r.w.Current, r.nameOf(h), textview.Short(text)))
+	}
+	f.Notes = []string{r.list(names)}
+	r.Files = append(r.Files, f)
+	return &r.Files[len(r.Files)-1]
+}
+
+// selectedKeys names the first of the selected keys, for the history.
+func (r *matchReview) selectedKeys() string {
+	var paths []string
+	for _, s := range r.selected {
+		for _, h := range s.Hits {
+			if path := textview.Short(h.Path); h.IsKey && len(paths) <= maxNamed && !slices.Contains(paths, path) {
+				paths = append(paths, path)
+			}
+		}
+	}
+	return review.FirstNames(paths)
+}
+
+// serve shows the review or publishes it. `done` is the message afterwards, and `unit` the text that counts what has changed.
+func (r *matchReview) serve(done, unit string) error {
+	for reason, text := range []string{
+		ops.SkipNoKey: r.w.SkipNoKey, ops.SkipCanary: r.w.SkipCanary, ops.SkipSame: r.w.SkipSame, ops.SkipNoText: r.w.SkipNoText,
+	} {
+		if names := r.skipped[ops.SkipReason(reason)]; names != nil {
+			r.Notes = append(r.Notes, i18n.Fill(text, strings.Join(names, "; ")))
+		}
+	}
+	if err := r.Plan(); err != nil {
+		return err
+	}
+	return r.Serve(r.Together(func(written []review.File) (string, string) {
+		changed := 0
+		for i := range written {
+			changed += r.changed[written[i].Change.Key]
+		}
+		message := i18n.Fill(done, i18n.Fill(unit, r.Count(changed)), i18n.Fill(r.w.Configs, r.Count(len(written))))
+		if left := r.countSelected() - changed; left > 0 {
+			message += " " + i18n.Fill(r.w.Unchanged, r.Count(left))
+		}
+		return r.Back, message
+	}))
+}
+
+// removeKeys removes the selected keys.
+func (v *view) removeKeys(r *matchReview) error {
+	r.Action, r.Heading = pathRemoveKeys, r.w.RemoveTitle
+	r.Summary = i18n.Fill(r.w.RemoveSummary, r.selectedKeys())
+	for _, s := range r.selected {
+		edit, err := v.Ops.Configs.RemoveMatches(v.Ctx.UserContext(), v.Caller(), s)
+		r.add(s, tokenOf(s), edit, err)
+	}
+	return r.serve(r.w.RemoveDone, r.w.Keys)
+}
+
+// replace replaces a text in the selected matches.
+func (v *view) replace(r *matchReview) error {
+	find, with := v.Value("find"), v.Value("with")
+	r.Action, r.Heading = pathReplace, r.w.ReplaceTitle
+	r.Inputs = []components.Field{
+		{Name: "find", Label: r.w.Find, Value: find, Required: true, Autocomplete: "off"},
+		{Name: "with", Label: r.w.With, Value: with, Autocomplete: "off"},
+	}
+	if find == "" {
+		if !r.IsRefresh() && !r.IsConfirmed() {
+			r.Inputs[0].Value = searchedText(r.query)
+		}
+		for _, s := range r.selected {
+			r.addWaiting(s).Skipped = true
+		}
+		return v.askForInput(r.Review, nil, r.w.NoFind)
+	}
+	hasSecrets := false
+	for _, s := range r.selected {
+		edit, err := v.Ops.Configs.ReplaceInMatches(v.Caller(), s, find, with)
+		f := r.add(s, tokenOf(s, config.MD5(edit.Change.Content)), edit, err)
+		if e := v.Published(s.Key); e != nil {
+			hasSecrets = hasSecrets || e.Content.HasSecrets()
+			if f.CanBeWritten() {
+				f.Problem = v.breaks(e, edit.Change.Content)
+			}
+		}
+	}
+	if hasSecrets {
+		r.Notes = append(r.Notes, components.SecretTextsIn(v.Words).NotSearched)
+	}
+	return r.serve(r.w.ReplaceDone, r.w.Matches)
+}
+
+// breaks returns the first error that the replacement causes in the content, "" for none. It also returns ""
+// if the published content already has errors.
+func (v *view) breaks(e *ops.Config, content []byte) string {
+	problems := textview.Problems(v.Request, nil, e.Type, e.Key, content)
+	if !textview.HasErrors(problems) || textview.HasErrors(textview.Problems(v.Request, nil, e.Type, e.Key, e.Content.Masked())) {
+		return ""
+	}
+	p := problems[slices.IndexFunc(problems, func(p format.Problem) bool { return p.Severity == format.Error })]
+	return i18n.Fill(configs.MatchTextsIn(v.Words).Breaks, strconv.Itoa(p.Line), textview.ProblemText(v.Request, p))
+}

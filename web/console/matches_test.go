@@ -1,0 +1,237 @@
+package console_test
+
+import (
+	"fmt"
+	"html"
+	"net/url"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/web/console/page"
+)
+
+const (
+	pathList       = "/console/configs/export" // the action of the list's form
+	pathSetValue   = "/console/configs/set-value"
+	pathReplace    = "/console/configs/replace"
+	pathRemoveKeys = "/console/configs/remove-keys"
+)
+
+func searched(search string, keys ...config.Key) url.Values {
+	form := fields("ns", keys[0].Namespace, "search", search)
+	for _, k := range keys {
+		form.Add("row", page.RowID(k))
+	}
+	return form
+}
+
+func (s *site) wantContent(t *testing.T, k config.Key, want string) {
+	t.Helper()
+	if got := s.content(k); got != want {
+		t.Errorf("%s is %q, want %q", k, got, want)
+	}
+}
+
+// says fails the test unless the message about the last action has this text.
+func (a answer) says(message string) answer {
+	a.t.Helper()
+	if _, toast, _ := strings.Cut(a.body, `id="toasts"`); !strings.Contains(text("<"+toast), message) {
+		a.t.Errorf("%s doesn't say %q: %.300s", a.Request.URL, message, text("<"+toast))
+	}
+	return a
+}
+
+// boxes returns the values of the checkboxes with a name.
+func (a answer) boxes(name string) (values []string) {
+	for _, m := range regexp.MustCompile(`type="checkbox" name="`+name+`" value="([^"]*)"`).FindAllStringSubmatch(a.body, -1) {
+		values = append(values, html.UnescapeString(m[1]))
+	}
+	return values
+}
+
+// undoChange presses Undo in the message about the last action, and confirms it.
+func (s *site) undoChange(done answer) {
+	s.t.Helper()
+	s.post(page.PathUndo, formValues(s.follow(s.post(page.PathChangeSet, done.form(page.PathChangeSet))))).is(303)
+}
+
+// publishAll publishes pairs of a data ID and a content in the group g.
+func (s *site) publishAll(namespace string, pairs ...string) (keys []config.Key) {
+	for i := 0; i < len(pairs); i += 2 {
+		s.publish(namespace, "g", pairs[i], pairs[i+1], "ann")
+		keys = append(keys, config.Key{Namespace: namespace, Group: "g", DataID: pairs[i]})
+	}
+	return keys
+}
+
+func TestHiddenKeyIsSetInSelectedFilesWithOneUndo(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	contents := [][2]string{
+		{"a.yml", "db:\r\n  password: %s # rotated monthly\r\n  token: Keep-1\r\n"},
+		{"b.properties", "db.password=%[1]s\n#---\ndb.master.password=%[1]s\n"},
+		{"c.json", `{"db": [{"password": "%s"}]}`},
+		{"d.yml", "---\nport: 1\n---\n---\nlist:\n  - password: %[1]s\n  - name: b\n    password: %[1]s\n"},
+	}
+	var keys []config.Key
+	for _, c := range contents {
+		keys = append(keys, s.publishAll("public", c[0], fmt.Sprintf(c[1], "Old-1"))...)
+	}
+	list := s.get(page.ListURL("public", "key:password", false)).is(200, "6 matches in 4 configurations", "Select all 6").hides("Old-1")
+
+	review := s.post(pathSetValue, list.form(pathList, "every", "1")).is(200, "db.password: ((hidden))").hides("Old-1", "same secret")
+	s.post(pathSetValue, review.form(pathSetValue)).is(400, "Enter the new value")
+	form := review.form(pathSetValue, "value", "New-2")
+	s.post(pathSetValue+"?refresh=1", form).is(200, "db.password Secret changed").hides("Old-1", "Keep-1")
+	done := s.follow(s.post(pathSetValue, form)).says("Set 6 keys in 4 configurations.")
+	for i, c := range contents {
+		s.wantContent(t, keys[i], fmt.Sprintf(c[1], "New-2"))
+	}
+	s.post(pathSetValue, form).is(409, "Nothing was published")
+
+	s.undoChange(done)
+	for i, c := range contents {
+		s.wantContent(t, keys[i], fmt.Sprintf(c[1], "Old-1"))
+	}
+}
+
+func TestActionsReachExactlyTheSelectedMatches(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	const yaml, conf = "# on db1\na: db1\nb: x://DB1/db1\nlist:\n  - db1\n  - keep\n  - db1\n", "server db1;\nbackup db1;\n"
+	keys := s.publishAll("public", "a.yml", yaml, "b.conf", conf)
+	s.describe("public", "g", "keys.txt", "db1", "text", "", "secret")
+	matches := func() (list answer, ids []string) {
+		list = s.get(page.ListURL("public", "db1", false))
+		return list, list.boxes("match")
+	}
+	list, ids := matches()
+	list.is(200, "7 matches in 2 configurations", "2 more", "1 configuration wasn't searched", "keys.txt")
+
+	for _, c := range []struct {
+		name, path, field string
+		picks             []int
+		inputs, shows     []string
+		says, yaml, conf  string
+	}{
+		{
+			name: "replace", path: pathReplace, field: "match", picks: []int{0, 2, 6}, inputs: []string{"find", "db1", "with", "db2"},
+			shows: []string{"keys.txt"}, says: "Replaced 3 matches in 2 configurations.",
+			yaml: "# on db2\na: db1\nb: x://db2/db2\nlist:\n  - db1\n  - keep\n  - db1\n", conf: "server db1;\nbackup db2;\n",
+		},
+		{
+			name: "replace in all but two", path: pathReplace, field: "except", picks: []int{0, 5}, inputs: []string{"every", "1", "find", "/db1"},
+			shows: []string{"isn't written there: a, list[0], list[2] in a.yml; line 2 in b.conf"}, says: "4 selected matches weren't changed.",
+			yaml: "# on db1\na: db1\nb: x:/\nlist:\n  - db1\n  - keep\n  - db1\n", conf: conf,
+		},
+		{
+			name: "set", path: pathSetValue, field: "match", picks: []int{0, 1, 2, 5}, inputs: []string{"value", "db1"},
+			shows: []string{"can be edited: line 1 in a.yml; line 1 in b.conf", "Already as entered: a in a.yml"}, says: "Set 1 key in 1 configuration.",
+			yaml: "# on db1\na: db1\nb: db1\nlist:\n  - db1\n  - keep\n  - db1\n", conf: conf,
+		},
+		{
+			name: "remove", path: pathRemoveKeys, field: "match", picks: []int{2, 3, 4}, says: "Removed 3 keys from 1 configuration.",
+			yaml: "# on db1\na: db1\nlist:\n  - keep\n", conf: conf,
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			list, ids := matches()
+			form := list.form(pathList, c.inputs...)
+			for _, i := range c.picks {
+				form.Add(c.field, ids[i])
+			}
+			review := s.post(c.path, form).is(200, c.shows...)
+			done := s.follow(s.post(c.path, review.form(c.path))).says(c.says)
+			s.wantContent(t, keys[0], c.yaml)
+			s.wantContent(t, keys[1], c.conf)
+			s.undoChange(done)
+			s.wantContent(t, keys[0], yaml)
+		})
+	}
+
+	stale := s.post(pathRemoveKeys, list.form(pathList, "match", ids[1])).is(200, "a.yml has changed since the search")
+	if n := len(stale.boxes("take")); n != 0 {
+		t.Errorf("a match of an older version gives %d files to publish, want 0", n)
+	}
+}
+
+func TestWholeResultIsSelectedBeyondThePage(t *testing.T) {
+	t.Parallel()
+	s := teams(t)
+	s.importFiles(t, "dev", "robot", 0, 101)
+	s.publishAll("dev", "many.txt", strings.Repeat("db1\n", 600))
+
+	list := s.get(page.ListURL("dev", "by:robot", false)).is(200, "Select all 101")
+	s.post("/console/configs/tag", list.form(pathList, "every", "1", "except", list.boxes("row")[0])).is(200, "Tags of 100 configurations")
+
+	list = s.get(page.ListURL("dev", "db1", false)).is(200, "600 matches in 1 configuration", "597 more", "97 more")
+	ids := list.boxes("match")
+	s.post(pathReplace, list.form(pathList, "match", ids[len(ids)-1])).is(200, "97 matches in 1 configuration")
+	only := page.AddQuery(page.ListURL("dev", "db1", false), url.Values{"only": {rowOf("dev", "g", "many.txt")}}.Encode())
+	if n := len(s.get(only).boxes("match")); n != 600 {
+		t.Errorf("the page of one configuration lists %d matches, want 600", n)
+	}
+
+	review := s.post(pathReplace, list.form(pathList, "every", "1", "find", "db1", "with", "db2"))
+	s.publishAll("dev", "late.txt", "db1")
+	s.post(pathReplace, review.form(pathReplace)).is(409, "Nothing was published", "late.txt")
+}
+
+func TestKeysWithTheSameSecretAreOfferedToThoseWhoMayReadIt(t *testing.T) {
+	t.Parallel()
+	s := teams(t)
+	keys := s.publishAll("dev",
+		"a.yml", "db:\n  password: Old-1\nflyway:\n  secret: 'Old-1'\n", "b.properties", "mq.token=Old-1\nother.token=Old-12\n",
+		"url.yml", "url: redis://u:Old-1@cache\n")
+	s.publish("dev", "bank", "bank.yml", "token: Old-1\n", "ann")
+	form := searched("key:db.password", keys[0])
+	s.post(pathSetValue, form).is(200, "3 other keys hold the same secret", "bank.yml")
+	s.member(t, "vera", "dev:*:*", "vw").post(pathSetValue, form).is(200).hides("other key", "old secret", "b.properties", "url.yml")
+
+	anna := s.member(t, "anna", "dev:g:*", "rw")
+	review := anna.post(pathSetValue, form).is(200, "2 other keys hold the same secret", "2 other keys keep the old secret", "also in url.yml")
+	review.hides("bank.yml", "other.token", "Old-1")
+	form = review.form(pathSetValue, "value", "New-2")
+	form["also"] = review.boxes("also")
+	unseen := anna.post(pathSetValue, form).is(409).hides("the old secret.")
+	anna.follow(anna.post(pathSetValue, unseen.form(pathSetValue))).says("Set 3 keys in 2 configurations.")
+	s.wantContent(t, keys[0], "db:\n  password: New-2\nflyway:\n  secret: New-2\n")
+	s.wantContent(t, keys[1], "mq.token=New-2\nother.token=Old-12\n")
+}
+
+func TestImportHasOneUndo(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	review := s.follow(s.upload("public", zipOf(t, [2]string{"g/a.txt", "a"}, [2]string{"g/b.txt", "b"})))
+	s.undoChange(s.follow(s.post("/console/transfer/confirm", importForm(review))).is(200, "Undo import"))
+	s.get("/console/configs?ns=public").is(200, "No configurations")
+}
+
+func TestEachTargetKeepsItsApprovalAndRules(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t, servertest.With(withAuth))
+	var keys []config.Key
+	for i := range 50 {
+		ns := fmt.Sprintf("n%02d", i)
+		s.post(page.PathNamespaces, fields("id", ns, "name", ns)).is(303)
+		s.publish(ns, "g", "app.yml", "host: "+ns+"\nretries: 3\n", "ann")
+		keys = append(keys, config.Key{Namespace: ns, Group: "g", DataID: "app.yml"})
+	}
+	s.publish("n01", "g", "app.yml", "retries: true\n", "ann")
+	s.saveSettings("n02", "approval", "1").is(303)
+
+	form := searched("key:retries", keys...)
+	form.Set("value", "5")
+	review := s.post(pathSetValue, form).is(200, "Same change in 49 configurations", "n02 Needs approval", "Publish and request")
+	if n := strings.Count(review.body, `class="key-changes"`); n != 1 {
+		t.Errorf("the edit is shown %d times", n)
+	}
+	result := s.follow(s.post(pathSetValue, review.form(pathSetValue)))
+	result.is(200, "48 published · 1 requested · 1 refused", "n01 Refused", "n02 Requested app.yml Request 1", "n49 Published", "Undo published changes")
+	s.wantContent(t, keys[2], "host: n02\nretries: 3\n")
+	s.wantContent(t, keys[49], "host: n49\nretries: 5\n")
+	s.follow(s.get("/console/configs/result?id=unknown")).says("expired")
+}
