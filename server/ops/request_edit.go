@@ -56,7 +56,8 @@ func (o Requests) editRefusal(c Caller, r *review.Request) error {
 	return nil
 }
 
-// Text returns what a request asks for the configuration k. It fails unless the caller may edit the request.
+// Text returns what a request asks for the configuration k, on today's file unless it is stale. It fails
+// unless the caller may edit the request.
 func (o Requests) Text(ctx context.Context, c Caller, id uint64, k config.Key) (*RequestText, error) {
 	r, err := o.find(c, id)
 	if err != nil {
@@ -69,17 +70,17 @@ func (o Requests) Text(ctx context.Context, c Caller, id uint64, k config.Key) (
 	if i < 0 {
 		return nil, fault.New(fault.NotFound, "request %d has no content for %s", r.ID, k)
 	}
-	items, err := o.load(ctx, r)
+	f, err := o.loadAndFollow(ctx, r)
 	if err != nil {
 		return nil, err
 	}
-	it := &items[i]
-	p, base, mine, err := o.proposal(ctx, r, i, it)
+	it := &f.items[i]
+	p, base, mine, err := o.proposal(ctx, f.Request, i, it)
 	if err != nil {
 		return nil, err
 	}
 	t := &RequestText{
-		Request: c.shownRequest(r), Attributes: p.After, Base: r.Items[i].Base, IsCanary: it.Rule != nil && it.Rollout == nil,
+		Request: c.shownRequest(r), Attributes: p.After, Base: p.Base, IsCanary: it.Rule != nil && it.Rollout == nil,
 		IsRollout: it.Rollout != nil, content: mine, stored: it, changed: p.After.Differ(&p.Before),
 	}
 	t.Attributes.Type = config.KnownType(p.Type)
@@ -299,34 +300,28 @@ func (o Requests) repeatedContinuation(ctx context.Context, c Caller, next, r *r
 	return o.existing(ctx, c, next, &NewRequest{Title: r.Title}), nil
 }
 
-// Rebased returns the changes of a request on today's files, for a review. A change is nil if it conflicts with its file, or if
+// Rebased returns the changes of a request on today's files, for a review. A change is nil if it is stale, or if
 // comparing it could confirm a guess of a secret.
 func (o Requests) Rebased(ctx context.Context, c Caller, id uint64) ([]*Change, error) {
 	r, err := o.find(c, id)
 	if err != nil {
 		return nil, err
 	}
-	items, err := o.load(ctx, r)
+	f, err := o.loadAndFollow(ctx, r)
 	if err != nil {
 		return nil, err
 	}
-	list := make([]*Change, len(items))
-	for i := range items {
-		k, it := r.Key(&r.Items[i]), &items[i]
-		switch {
-		case it.Typed != "" && !c.reads(k):
-		case o.isOutdated(r, i):
-			if ch, ok, err := o.rebase(ctx, r, i, it); ok && err == nil {
-				ch.Gray = nil
-				list[i] = &ch
-			}
-		default:
-			p, _, after, err := o.proposal(ctx, r, i, it)
-			if err != nil {
-				return nil, err
-			}
-			list[i] = &Change{PublishRequest: config.PublishRequest{Key: k, Attributes: p.After}, From: after, Remove: r.Items[i].Remove}
+	list := make([]*Change, len(f.items))
+	for i := range f.items {
+		k, it := r.Key(&r.Items[i]), &f.items[i]
+		if f.files[i].stale != "" || it.Typed != "" && !c.reads(k) {
+			continue
 		}
+		p, _, after, err := o.proposal(ctx, f.Request, i, it)
+		if err != nil {
+			return nil, err
+		}
+		list[i] = &Change{PublishRequest: config.PublishRequest{Key: k, Attributes: p.After}, From: after, Remove: r.Items[i].Remove}
 	}
 	return list, nil
 }

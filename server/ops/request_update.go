@@ -122,7 +122,7 @@ func (o Requests) revised(ctx context.Context, c Caller, r *review.Request, reso
 			return nil, nil, err
 		}
 		next.Rollout = stored[i].Rollout
-		next.CanaryBase = stored[i].CanaryBase
+		next.CanaryBase = f.items[i].CanaryBase
 		next.StopCanaries = stored[i].StopCanaries
 		next.Origin = stored[i].Origin
 		next.InCreated = stored[i].InCreated

@@ -13,6 +13,8 @@ import { post } from "./page.ts";
 /** The status with which the server refuses a draft under the name of an existing configuration. */
 const nameTaken = 422;
 
+const targetFields = ["ns", "group", "dataId", "gray", "base", "eol", "request"];
+
 /** Binds the editor's form. The data-edit attribute of `part` contains the form's selector. */
 export function bindEdit(part: HTMLElement): void {
   const form = part.querySelector<HTMLFormElement>(part.dataset.edit || "form");
@@ -28,7 +30,7 @@ export function bindEdit(part: HTMLElement): void {
       setText(state, text);
       state?.classList.toggle("failure", isFailure);
     },
-    target: () => new URLSearchParams(["ns", "group", "dataId", "gray", "base", "eol"].map((name) => [name, input(form, name)?.value.trim() ?? ""])),
+    target: () => new URLSearchParams(targetFields.map((name) => [name, input(form, name)?.value.trim() ?? ""])),
   };
   bindDraft(page);
   bindStatus(page);

@@ -1,4 +1,4 @@
-// Keeps what the server has no draft of: the text of a canary, or whatever was typed while the server was absent.
+// Keeps what the server has no draft of: the text of a canary or a request, or whatever was typed while the server was absent.
 import type { EditorView } from "@codemirror/view";
 import { isConnected } from "./connection.ts";
 import type { Drafts } from "./editor-draft.ts";
@@ -10,6 +10,8 @@ interface Unsaved {
   /** The revision that the text is based on, and the version of the draft that it continues. */
   base: string;
   draft: string;
+  /** How often the request that the text edits had been updated. */
+  updates: string;
   /** Whether the form was sent, and whether saving the draft had failed. */
   sent: boolean;
   failed: boolean;
@@ -20,9 +22,13 @@ export function keepUnsaved(form: HTMLFormElement, box: HTMLElement, view: Edito
   const field = (name: string) => form.querySelector<HTMLInputElement>(`input[name=${name}]`) ?? { value: "" };
   const base = field("base");
   const draft = field("draft");
+  const updates = field("updates");
   addEventListener("pagehide", () => {
     if (!drafts.unsaved) return;
-    const state: Unsaved = { text: view.state.doc.toString(), fields: readFields(form), base: base.value, draft: draft.value, sent: drafts.leaving, failed: drafts.failing || !isConnected() };
+    const state: Unsaved = {
+      text: view.state.doc.toString(), fields: readFields(form), base: base.value, draft: draft.value, updates: updates.value,
+      sent: drafts.leaving, failed: drafts.failing || !isConnected(),
+    };
     keep(form.dataset.address ?? here(), state); // while the review is shown, the page has its address
   }, { signal });
 
@@ -36,6 +42,7 @@ export function keepUnsaved(form: HTMLFormElement, box: HTMLElement, view: Edito
   if (left.text === view.state.doc.toString() && loaded === JSON.stringify(readFields(form))) return;
   // If the configuration has been changed since this revision, the review merges.
   base.value = left.base;
+  updates.value = left.updates;
   if (box.dataset.draft) box.dataset.draft = box.dataset.draft.replace(/([?&]base=)\d+/, (_, name: string) => name + left.base);
   view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: left.text } });
   // A draft was saved meanwhile. With the earlier version, the server refuses to replace it. If it is another tab's, the user chooses.

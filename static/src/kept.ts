@@ -85,7 +85,13 @@ const isChoice = (field: Field): field is HTMLInputElement => field.type === "ch
 const nameOf = (field: Field) => (isChoice(field) ? `${field.name}=${field.value}` : field.name);
 
 /** A confirmation must be typed again. */
-const fieldsOf = (form: Element) => form.querySelectorAll<Field>(":is(input, textarea, select)[name]:not([type=hidden], [hidden], [name=typed], [name=content])");
+const keptFields = ":is(input, textarea, select)[name]:not([type=hidden], [hidden], [name=typed], [name=content])";
+
+/** The comment on a line stands outside of its form. */
+const fieldsOf = (form: Element) => [
+  ...form.querySelectorAll<Field>(keptFields),
+  ...document.querySelectorAll<Field>(`textarea[form="${form.getAttribute("id")}"]`),
+];
 
 export function readFields(form: HTMLFormElement): Fields {
   return Object.fromEntries([...fieldsOf(form)].map((field) => [nameOf(field), isChoice(field) ? field.checked : field.value]));

@@ -3,12 +3,14 @@ import { checkConnection, isConnected } from "./connection.ts";
 import { bindDecision } from "./decision.ts";
 import { type Fields, here, isReturning, keep, readFields, take, trackLogin, writeFields } from "./kept.ts";
 import { replayInput, root } from "./page.ts";
+import { bindRequest } from "./request.ts";
 
 export function bindReview(): void {
   trackLogin();
   replacePost();
   document.querySelectorAll<HTMLFormElement>("form[data-keep]").forEach(keepFields);
   document.querySelectorAll<HTMLFormElement>("form[data-decision]").forEach(bindDecision);
+  document.querySelectorAll<HTMLFormElement>("form#decision").forEach(bindRequest);
   sendOnlyWhileConnected();
   const form = document.querySelector<HTMLFormElement>("form#review");
   // Escape returns to the editor, unless it closes something.

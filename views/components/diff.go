@@ -48,10 +48,8 @@ type Comment struct {
 
 // CommentForm is the form for a new comment.
 type CommentForm struct {
-	Action, CSRF string
-	Hidden       [][2]string
-	Text         Field
-	Button       string
+	Text   Field
+	Button string
 	// Cancel and CancelHref are the text and URL of the link that closes the form.
 	Cancel, CancelHref string
 }

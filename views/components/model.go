@@ -60,6 +60,8 @@ type Field struct {
 	Name, Label, Value, Hint, Error, Type, Autocomplete, Pattern, Placeholder string
 	Required, Autofocus, ReadOnly                                             bool
 	MaxLength                                                                 string
+	// Form is the ID of the form of an Area that stands outside of it, "" for any other field.
+	Form string
 	// Suggestions contains suggested values. Other values are allowed too.
 	Suggestions []string
 }

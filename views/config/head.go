@@ -42,6 +42,8 @@ type Head struct {
 	// Notices are shown below the tabs, the most urgent first. A refresh with KeepsNotices leaves them as they are.
 	Notices      []Notice
 	KeepsNotices bool
+	// Waiting follows the notices, and is never folded.
+	Waiting components.WaitingChanges
 	// Toolbar, if not nil, is shown above the part of the page that Follows replaces.
 	Toolbar templ.Component
 	// Export is the first item of the menu, and downloads what the tab lists. Its text is "" for none.

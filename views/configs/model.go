@@ -140,7 +140,9 @@ type Row struct {
 	// Heading is the application whose rows begin with this one. It has no text unless the list is grouped.
 	Heading Link
 	// Variants describes the number of canaries, "" for none.
-	Variants    string
+	Variants string
+	// Waiting counts the requests and schedules, and is zero for none.
+	Waiting     components.Tab
 	Outcome     outcome.Model
 	OutcomeHref string
 	Changed     components.Moment

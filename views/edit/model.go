@@ -19,6 +19,8 @@ type Model struct {
 	Group components.Crumb
 	Chips []string
 	Live  Concurrent
+	// Waiting names the requests and schedules for the configuration.
+	Waiting components.WaitingChanges
 	// ReadOnly is the reason why the user can't change the content, "" if the user can change it.
 	ReadOnly string
 	// Problem is the reason why the content can't be published. Notes are hints about the content.
@@ -31,7 +33,7 @@ type Model struct {
 	OtherDraft uint64
 	// Resumes means that the user returns to a hidden draft, so the script restores what it has kept, as after a reload.
 	Resumes bool
-	// DiscardURL is the target of the form that discards the draft, "" for a canary. DiscardFields contains the form's hidden fields.
+	// DiscardURL is the target of the form that discards the draft, "" if there can be none. DiscardFields contains the form's hidden fields.
 	DiscardURL    string
 	DiscardFields [][2]string
 	// SecretsNotice explains the placeholders for secrets, "" if there are none. Reveal is the form that replaces
@@ -46,6 +48,8 @@ type Model struct {
 	// Preloads are the URLs of the editor's scripts.
 	Preloads     []string
 	Review, Back string
+	// ReviewText and BackText label the way to these addresses. BackText is "" for the usual text.
+	ReviewText, BackText string
 	// Hidden contains the hidden fields of the form.
 	Hidden [][2]string
 	// Names are the fields for data ID and group, which can only be edited in new configurations.

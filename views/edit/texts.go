@@ -52,6 +52,9 @@ type Texts struct {
 	FormatFailed, FormatUnavailable                          string
 	ReadOnly, TextKept, AskOwner                             string // ReadOnly: user, resource; AskOwner: team
 
+	EditsRequest, ContinuesRequest, RequestClosed, RequestUpdated string // request
+	BackToRequest, ReviewChanges, RequestedSecrets                string
+
 	ReviewShort, Find, FindAndReplace, WrapLines, SaveDraft string
 	CheckNow, ChangeType, ValidSchema, ShowChanges          string
 	NewerAdvice, DeletedAdvice                              string
@@ -122,9 +125,14 @@ var english = Texts{
 	MergeTitle: "Newer version", MergeKept: "%s Your changes are kept.",
 	MergeCause: "revision %s (%s)", MergeCauses: "The merge conflicts with %s.",
 	MergeUndo:    "You are undoing revision %s. %s “Mine” is the content before the undone change.",
-	MergeRequest: "You are updating request %s. %s “Mine” is the requested content.",
-	MergeDeleted: "%s deleted this configuration %s. Your changes are kept; publishing recreates it.",
-	NameTaken:    "This name is taken. Enter another one, or edit the existing configuration.", OpenTaken: "Open %s",
+	MergeRequest: "You are editing request %s. %s “Mine” is the requested content.",
+	EditsRequest: "Request %s", ContinuesRequest: "New request from %s", BackToRequest: "Back to request", ReviewChanges: "Review changes",
+	RequestClosed: "Request %s was closed while you edited it. Your text is kept. Review it again to open it as a new request.",
+	RequestUpdated: "Request %s was updated after you opened it. Your text is kept. Review it again to replace that update, " +
+		"or go back to the request to see it.",
+	RequestedSecrets: "((hidden-changed)) keeps the secret of the request, and ((hidden)) keeps the published one.",
+	MergeDeleted:     "%s deleted this configuration %s. Your changes are kept; publishing recreates it.",
+	NameTaken:        "This name is taken. Enter another one, or edit the existing configuration.", OpenTaken: "Open %s",
 	MergeSecret:    "Both changed a secret. Replace ((hidden-changed)) with its value, or with ((hidden)) to keep the published one.",
 	MergeClean:     "Both sets of changes were merged without conflicts. Check the result and review again.",
 	MergeConflicts: "%s conflict{|s} {is|are} marked below. Resolve {it|them} and review again.",
@@ -190,9 +198,13 @@ var chinese = Texts{
 	MergeTitle: "已有新版本", MergeKept: "%s您的修改已保留。",
 	MergeCause: "版本 %s（%s）", MergeCauses: "合并时与%s冲突。",
 	MergeUndo:    "您正在撤销版本 %s。%s“我的”指被撤销的变更之前的内容。",
-	MergeRequest: "您正在更新审批单 %s。%s“我的”指审批单中的内容。",
-	MergeDeleted: "该配置已被删除（%s，%s）。您的修改已保留，发布后会重新创建该配置。",
-	NameTaken:    "该名称已被使用。请换一个名称，或编辑已有的配置。", OpenTaken: "打开 %s",
+	MergeRequest: "您正在编辑审批单 %s。%s“我的”指审批单中的内容。",
+	EditsRequest: "审批单 %s", ContinuesRequest: "基于审批单 %s 新建", BackToRequest: "返回审批单", ReviewChanges: "预览变更",
+	RequestClosed:    "审批单 %s 在您编辑期间已结束。您的内容已保留，再次预览即可提交为新的审批单。",
+	RequestUpdated:   "审批单 %s 在您打开后已更新。您的内容已保留。再次预览将覆盖该更新，也可以返回审批单查看。",
+	RequestedSecrets: "((hidden-changed)) 保留审批单中的敏感值，((hidden)) 保留已发布的值。",
+	MergeDeleted:     "该配置已被删除（%s，%s）。您的修改已保留，发布后会重新创建该配置。",
+	NameTaken:        "该名称已被使用。请换一个名称，或编辑已有的配置。", OpenTaken: "打开 %s",
 	MergeSecret:    "双方修改了同一个敏感值。请将 ((hidden-changed)) 替换为所需的值，或改为 ((hidden)) 以保留已发布的值。",
 	MergeClean:     "双方的修改已合并，没有冲突。请确认结果后重新预览。",
 	MergeConflicts: "下面标出了 %s 处冲突，请解决后重新预览。",

@@ -20,6 +20,8 @@ type Texts struct {
 	HealthyLegend, OnlineLegend, NotRunning  string
 	View, ViewCluster, Review                string
 	NeedsUpdate, AwaitsApproval, NotCompared string
+	AwaitsPublish                            string
+	ScheduledFor, NotPublished               string // time
 	Stale                                    string // clients
 	Pending, HotFixes                        string // configurations, stage
 	NotYetIn                                 string // stage
@@ -74,6 +76,9 @@ var texts = i18n.Add(&Texts{
 	ViewCluster:    "View cluster",
 	Review:         "Review",
 	Stale:          "has %s client{|s} out of date for over a minute",
+	AwaitsPublish:  "Approved, not yet published",
+	ScheduledFor:   "Scheduled for %s",
+	NotPublished:   "was not published on %s",
 	NeedsUpdate:    "Stale, needs an update",
 	AwaitsApproval: "Waiting for approval",
 	Pending:        "%s in %s",
@@ -129,6 +134,9 @@ var texts = i18n.Add(&Texts{
 	ViewCluster:    "查看集群",
 	Review:         "审批",
 	Stale:          "有 %s 个客户端超过 1 分钟未同步",
+	AwaitsPublish:  "已批准，尚未发布",
+	ScheduledFor:   "将于 %s 发布",
+	NotPublished:   "未能于 %s 发布",
 	NeedsUpdate:    "已过期，需要更新",
 	AwaitsApproval: "等待审批",
 	Pending:        "%s（%s）",

@@ -24,8 +24,10 @@ type List struct {
 type Row struct {
 	Href, Number, Title, Changes string
 	Author                       string
-	State                        components.State
-	Created                      components.Moment
+	// Time is when the request is to be published, "" for no fixed time.
+	Time    string
+	State   components.State
+	Created components.Moment
 }
 
 // Request is the page about a request: a review with another decision.
@@ -47,15 +49,49 @@ type Request struct {
 	Reveals []components.Reveal
 	Status
 	Decision
-	Comments []components.Comment
+	// Update is nil unless the user has asked what an update has changed.
+	Update *Update
+	// Thread is the conversation. Its author, for whom IsOwn is set, reads it before the form.
+	Thread []Entry
+	IsOwn  bool
+	// HasLineForm means that a diff has the field for a comment on a line.
+	HasLineForm bool
 	// RefreshURL is requested every PaceMs, "" for never.
 	RefreshURL, PaceMs string
 }
+
+// FormID is the ID of the form with all actions on a request.
+const FormID = "decision"
+
+// Entry is a comment or, with IsEvent, what a user has done. Link may be zero.
+type Entry struct {
+	components.Comment
+	IsEvent bool
+	Link    components.Tab
+}
+
+// Update is what has changed in a request since an earlier version of it. Note says what is missing, "" for nothing.
+type Update struct {
+	Files []UpdatedFile
+	Note  string
+}
+
+// UpdatedFile is what has changed in one file. Name is "" for the only file. Keys and Attributes may be nil.
+type UpdatedFile struct {
+	Name             string
+	Keys, Attributes *components.Keys
+	Diff             components.Diff
+}
+
+// EditButton opens the change with the number Item in the editor, which is at Href. With a Detail, it is the filled button.
+type EditButton struct{ ID, Item, Href, Text, Detail string }
 
 // Status is what has happened to a request.
 type Status struct {
 	// Notes are sentences about the state, such as the reason why the request was rejected.
 	Notes []string
+	// Links lead to the request that this one continues, and to those that continue it.
+	Links []components.Tab
 	// Outcome is zero before the request is published. Outcomes has that of each file, if there are several.
 	Outcome  outcome.Model
 	Outcomes []FileOutcome
@@ -88,6 +124,9 @@ type Decision struct {
 	Fold   string
 	// Next is a link in place of Commit, and may be zero.
 	Next components.Tab
+	// Edit is nil unless the user can edit the request here. Unseen leads to updates that the user hasn't seen, and may be zero.
+	Edit   *EditButton
+	Unseen components.Tab
 	// Others are the buttons beside "Add comment", and More those in the menu.
 	Others, More []Button
 }
@@ -103,4 +142,6 @@ type FileIntro struct {
 	Origin *environments.Origin
 	// ToAll is nil unless the change replaces a running canary.
 	ToAll *ToAll
+	// Edit is nil unless the request has several files, and the user can edit this one.
+	Edit *EditButton
 }

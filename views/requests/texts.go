@@ -47,11 +47,29 @@ type Texts struct {
 	Discussion, Comment, AddComment, CommentOnLine string
 	Optional, CommentMissing, CloseForm            string
 
+	Edit, EditAsNew, OpenAgain, Dismiss                    string
+	OpensChange, OpensChanges, OpensConflict, TakesChanges string
+	EditEndsApproval, NeedsNewApproval, StaysOnOverview    string
+	KeepsTime, NotPublishedAt                              string // time
+	DismissedBy                                            string // user
+	UpdatedSince, UpdateTitle, HideUpdate                  string
+	UpdateUnknown, WholeRequest, Earlier                   string
+
+	// These follow the name of a user.
+	HasUpdated, HasApproved, HasRejected    string
+	HasWithdrawn, HasScheduled, HasCanceled string
+
+	ByAuthor                       string // user, one of the following
+	IsOpen, IsApproved, IsStale    string // time ago
+	IsOpenFor, IsScheduled, WasDue string // time
+	WaitingChanges                 string // number
+
 	// These take the number of a request.
-	Opened, ScheduledDone, Exists, Updated   string
-	Approved, Rejected, Withdrawn, Published string
-	Scheduled, Canceled, Commented           string
-	StartedRollout, StartedCanary            string
+	Continues, ContinuedIn, AsRequested, Dismissed string
+	Opened, ScheduledDone, Exists, Updated         string
+	Approved, Rejected, Withdrawn, Published       string
+	Scheduled, Canceled, Commented                 string
+	StartedRollout, StartedCanary                  string
 
 	RequestApproval, PublishUnapproved string
 	ScheduleAndRequest, NoLaterMerge   string
@@ -110,7 +128,26 @@ var english = Texts{
 	Discussion: "Comments", Comment: "Comment", AddComment: "Add comment", CommentOnLine: "Comment on line",
 	Optional: "Optional", CommentMissing: "Enter a comment.", CloseForm: "Cancel",
 
-	Opened: "Opened request %s. Another user must approve it.", ScheduledDone: "Scheduled request %s.",
+	Edit: "Edit request", EditAsNew: "Edit as new request", OpenAgain: "Open as new request", Dismiss: "Dismiss",
+	OpensChange: "Opens your change in the editor", OpensChanges: "Opens these changes on today's files",
+	OpensConflict: "Opens the conflict in the editor", TakesChanges: "Takes over these deletions",
+	EditEndsApproval: "After an edit, the request needs a new approval.", NeedsNewApproval: "Needs a new approval",
+	StaysOnOverview: "This schedule stays on the overview until someone edits or dismisses it.",
+	KeepsTime:       "Keeps its time, %s", NotPublishedAt: "Not published on %s, as it was scheduled.", DismissedBy: "Dismissed by %s.",
+	UpdatedSince: "Updated since your last review.", UpdateTitle: "Changes in the update", HideUpdate: "Hide update",
+	UpdateUnknown: "The earlier version of this request is no longer stored.", WholeRequest: "The whole request follows.",
+	Earlier: "Earlier request",
+
+	HasUpdated: "updated the request", HasApproved: "approved", HasRejected: "rejected the request",
+	HasWithdrawn: "withdrew the request", HasScheduled: "set the time", HasCanceled: "canceled the schedule",
+
+	ByAuthor: "by %s %s", IsOpen: "waits for approval, opened %s", IsApproved: "was approved %s, but isn't published",
+	IsStale: "needs an update, opened %s", IsOpenFor: "waits for approval, for %s", IsScheduled: "is scheduled for %s",
+	WasDue: "wasn't published on %s", WaitingChanges: "%s waiting change{|s}",
+
+	Continues: "Continues request %s", ContinuedIn: "Continued in request %s", Dismissed: "Dismissed request %s.",
+	AsRequested: "As in request %s. It may need an update afterwards.",
+	Opened:      "Opened request %s. Another user must approve it.", ScheduledDone: "Scheduled request %s.",
 	Exists: "Request %s already has these changes.", Updated: "Updated request %s.",
 	Approved: "Approved request %s.", Rejected: "Rejected request %s.", Withdrawn: "Withdrew request %s.", Published: "Published request %s.",
 	Scheduled: "Scheduled request %s.", Canceled: "Canceled the schedule of request %s.", Commented: "Commented on request %s.",
@@ -166,7 +203,26 @@ var chinese = Texts{
 	Discussion: "评论", Comment: "评论", AddComment: "添加评论", CommentOnLine: "评论行",
 	Optional: "可选", CommentMissing: "请填写评论。", CloseForm: "取消",
 
-	Opened: "已提交审批单 %s，需要其他用户批准。", ScheduledDone: "已设置定时发布，审批单 %s。",
+	Edit: "编辑审批单", EditAsNew: "编辑并重新提交", OpenAgain: "重新提交", Dismiss: "忽略",
+	OpensChange: "在编辑器中打开您的变更", OpensChanges: "基于当前配置打开这些变更",
+	OpensConflict: "在编辑器中解决冲突", TakesChanges: "沿用这些删除操作",
+	EditEndsApproval: "编辑后，审批单需要重新批准。", NeedsNewApproval: "需要重新批准",
+	StaysOnOverview: "在有人编辑或忽略之前，此定时变更会一直显示在概览中。",
+	KeepsTime:       "发布时间不变：%s", NotPublishedAt: "未能按计划于 %s 发布。", DismissedBy: "已由 %s 忽略。",
+	UpdatedSince: "您上次审阅后已有更新。", UpdateTitle: "本次更新的变更", HideUpdate: "隐藏更新",
+	UpdateUnknown: "此审批单的早期版本已不再保存。", WholeRequest: "以下是完整的审批单。",
+	Earlier: "更新前",
+
+	HasUpdated: "更新了审批单", HasApproved: "已批准", HasRejected: "驳回了审批单",
+	HasWithdrawn: "撤回了审批单", HasScheduled: "设置了发布时间", HasCanceled: "取消了定时发布",
+
+	ByAuthor: "（%s）%s", IsOpen: "待审批，提交于 %s", IsApproved: "已于 %s批准，尚未发布",
+	IsStale: "需要更新，提交于 %s", IsOpenFor: "待审批，计划于 %s 发布", IsScheduled: "将于 %s 发布",
+	WasDue: "未能于 %s 发布", WaitingChanges: "%s 个待发布变更",
+
+	Continues: "延续自审批单 %s", ContinuedIn: "已重新提交为审批单 %s", Dismissed: "已忽略审批单 %s。",
+	AsRequested: "与审批单 %s 相同，提交后可能需要更新。",
+	Opened:      "已提交审批单 %s，需要其他用户批准。", ScheduledDone: "已设置定时发布，审批单 %s。",
 	Exists: "审批单 %s 已包含这些变更。", Updated: "已更新审批单 %s。",
 	Approved: "已批准审批单 %s。", Rejected: "已驳回审批单 %s。", Withdrawn: "已撤回审批单 %s。", Published: "已发布审批单 %s。",
 	Scheduled: "已为审批单 %s 设置定时发布。", Canceled: "已取消审批单 %s 的定时发布。", Commented: "已评论审批单 %s。",

@@ -16,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/clientview"
+	"github.com/nacre-server/nacre/web/console/page/configview"
 	"github.com/nacre-server/nacre/web/console/page/rollout"
 )
 
@@ -100,7 +101,8 @@ func (v *view) head(k config.Key, item *ops.Item, tab string) views.Head {
 	if v.canWrite() {
 		h.EditHref = page.PathEdit + page.KeyQuery(k)
 	}
-	h.Notices, v.editingStamp = v.editingNotices()
+	h.Notices, h.Waiting = v.editingNotices(), configview.WaitingChanges(v.Request, k, 0)
+	v.editingStamp = shortToken([]any{h.Notices, h.Waiting})
 	h.StatusURL = page.ConfigURL(k, page.TabContent, "status", "1", "tab", tab, paramEditing, v.editingStamp)
 	h.PaceMs = page.PaceCalm
 	v.addOutcomes(&h)

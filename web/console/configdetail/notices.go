@@ -19,8 +19,8 @@ import (
 // paramEditing is the query parameter with the stamp of the notices about editing that an open page shows.
 const paramEditing = "editing"
 
-// editingNotices returns the notices about who is editing the configuration, and a stamp that changes with them.
-func (v *view) editingNotices() (list []views.Notice, stamp string) {
+// editingNotices returns the notices about who is editing the configuration.
+func (v *view) editingNotices() (list []views.Notice) {
 	w := views.TextsIn(v.Words)
 	others, draft := configview.OtherEditors(v.Request, v.key), configview.OwnDraft(v.Request, v.key)
 	if others != "" {
@@ -30,7 +30,7 @@ func (v *view) editingNotices() (list []views.Notice, stamp string) {
 		open := views.Link{Text: w.OpenDraft, Href: page.PathEdit + page.KeyQuery(v.key)}
 		list = append(list, views.Notice{Text: i18n.Fill(w.Draft, v.Moment(draft.SavedMs).Relative), Action: open})
 	}
-	return list, shortToken(list)
+	return list
 }
 
 // addContentNotices adds the notices of the content tab. Syntax errors are the most urgent, and pending changes the least.

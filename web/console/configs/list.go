@@ -395,7 +395,7 @@ func (v *view) row(r *ops.Match, f filter) configs.Row {
 	row := configs.Row{
 		ID: page.RowID(k), Label: i18n.Fill(v.Words.Parts.SelectRow, k.DataID), Href: page.ConfigURL(k, page.TabContent),
 		Name:  []configs.TextPart{{Text: k.DataID}},
-		Group: v.filterLink(f, "group", k.Group),
+		Group: v.filterLink(f, "group", k.Group), Waiting: configview.WaitingMark(v.Request, k),
 	}
 	if len(k.DataID) > longName {
 		row.Title = k.DataID

@@ -50,14 +50,17 @@ func (v *view) check() error {
 	parsed := new(format.Contents)
 	list := textview.Problems(v.Request, parsed, typ, k, content)
 	isParsed := !textview.HasErrors(list)
-	if ops.IsPlaceholder(content) { // the whole content is secret
+	wk := form{key: k, gray: v.Ctx.Query("gray"), base: v.Revision("base"), crlf: v.Ctx.Query("eol") == "crlf", content: content}
+	wk.Type, wk.parsed = typ, parsed
+	if bytes.Contains(content, []byte(ops.RequestedSecret)) {
+		wk.request = v.readRequest(k)
+	}
+	if wk.isHidden() {
 		list, isParsed = nil, true
 	} else if isParsed {
 		broken, _ := textview.RuleProblems(v.Request, k, typ, textview.SchemaOf(v.Request, k), content)
 		list = append(list, broken...)
 	}
-	wk := form{key: k, gray: v.Ctx.Query("gray"), base: v.Revision("base"), crlf: v.Ctx.Query("eol") == "crlf", content: content}
-	wk.Type, wk.parsed = typ, parsed
 	if isParsed { // after a syntax error, the keys of the placeholders are uncertain
 		list = append(list, v.placeholderProblems(&wk)...)
 	}
@@ -138,7 +141,7 @@ func (v *view) validate(wk *form) (m formErrors, ok bool) {
 	m.content = v.contentError(wk)
 	switch {
 	case m.content != "":
-	case ops.IsPlaceholder(wk.content): // the whole content is secret
+	case wk.isHidden():
 	default:
 		m.problems = v.problemsOf(wk)
 		if left := textview.ConflictMarks(wk.content); len(left) > 0 {

@@ -2,36 +2,26 @@ package editor
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// fieldRequest is the field with the number of the request whose conflict the editor resolves.
-const fieldRequest = "request"
-
 // fieldUndone is the field with the revision whose undo waits for the user's answers about attributes.
 const fieldUndone = "undone"
 
-// mergePage opens the merge view for an undo or a request that conflicts with the current version. Secrets that they
-// change are marked, and must be entered again.
+// mergePage opens the merge view for an undo that conflicts with the current version. Secrets that it
+// changes are marked, and must be entered again.
 func (v *view) mergePage() error {
 	k, err := v.ConfigKey()
 	if err = cmp.Or(err, v.Ops.Configs.AllowEdit(v.Caller(), k)); err != nil {
 		return err
 	}
 	wk := form{key: k}
-	if v.Revision(fieldRequest) != 0 {
-		err = v.readProposal(&wk)
-	} else {
-		err = v.readUndo(&wk)
-	}
-	if err != nil {
+	if err := v.readUndo(&wk); err != nil {
 		return err
 	}
 	h := v.publishedOf(k, wk.gray)
@@ -58,22 +48,5 @@ func (v *view) readUndo(wk *form) error {
 		after, wk.base = &ops.Body{}, 0
 	}
 	_, wk.content = v.Ops.Configs.Sides(v.Caller(), v.Lens, after.Content, before.After.Content)
-	return err
-}
-
-// readProposal fills the form with the change of a request.
-func (v *view) readProposal(wk *form) error {
-	r, err := v.Ops.Requests.Get(v.Caller(), v.Revision(fieldRequest))
-	if err != nil {
-		return err
-	}
-	i := slices.IndexFunc(r.Items, func(it review.Item) bool { return r.Key(&it) == wk.key && !it.Remove })
-	if i < 0 {
-		return fault.New(fault.NotFound, "request %d has no content for %s", r.ID, wk.key)
-	}
-	list, err := v.Ops.Requests.Proposals(v.Ctx.UserContext(), v.Caller(), r.ID, i, false)
-	if err == nil {
-		wk.base, wk.Attributes, wk.content, wk.request = list[0].Base, list[0].After, list[0].New, r.ID
-	}
 	return err
 }

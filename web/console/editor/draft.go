@@ -70,7 +70,7 @@ func (v *view) draftHolds() error {
 // draft that the form doesn't continue, as when an undo has opened the editor.
 func (v *view) matchDraft(wk *form) (other uint64) {
 	switch own := configview.OwnDraft(v.Request, wk.key); {
-	case wk.gray != "", own == nil:
+	case !wk.hasDraft(), own == nil:
 		wk.draft = 0
 	case own.Version == wk.draft, v.Ops.Drafts.Holds(v.Caller(), wk.change()):
 		wk.draft = own.Version
@@ -80,16 +80,12 @@ func (v *view) matchDraft(wk *form) (other uint64) {
 	return 0
 }
 
-// choicesQuery returns the parameters with which the address of a draft keeps what a draft doesn't store: the request that
-// the form updates, and the choices of the last review.
-func (v *view) choicesQuery(wk *form) (query string) {
-	if wk.request != 0 {
-		query = "&" + fieldRequest + "=" + strconv.FormatUint(wk.request, 10)
-	}
+// choicesQuery returns the parameters with which the address of a draft keeps the choices of the last review, which a draft doesn't store.
+func (v *view) choicesQuery() string {
 	if kept := v.KeptFormQuery(); kept != "" && v.choices() != nil {
-		query += "&" + kept
+		return "&" + kept
 	}
-	return query
+	return ""
 }
 
 // showHiddenDraft answers in place of the editor, where anything typed would compete with a draft that the user can't see.
@@ -100,7 +96,7 @@ func (v *view) showHiddenDraft(d *ops.Draft) error {
 		Empty:      components.Empty{Icon: "locks", Title: w.DraftHidden, Text: i18n.Fill(w.DraftHiddenText, v.Moment(d.SavedMs).Relative)},
 		DiscardURL: pathDrop, DiscardFields: append(page.KeyFields(d.Key), [2]string{"version", strconv.FormatUint(d.Version, 10)}),
 	}
-	reveal := pathReveal + page.KeyQuery(d.Key) + v.choicesQuery(&form{request: v.Revision(fieldRequest)})
+	reveal := pathReveal + page.KeyQuery(d.Key) + v.choicesQuery()
 	if m.Reveal, m.Choices = v.RevealForm(d.Key, reveal, true), v.choices(); m.Reveal == nil {
 		m.Empty.Text = i18n.Fill(w.DraftUnreadable, v.Moment(d.SavedMs).Relative)
 		m.DraftsURL = page.PathDrafts + "?" + url.Values{"ns": {d.Key.Namespace}}.Encode()
@@ -134,7 +130,7 @@ func (v *view) dropDraft() error {
 // keepDraft saves the form as a draft before the review, so that no changes are lost if the user closes the
 // page. It ignores errors, because the review page also contains the form's values.
 func (v *view) keepDraft(ctx context.Context, wk *form) {
-	if wk.gray != "" || !v.IsWrite() {
+	if !wk.hasDraft() || !v.IsWrite() {
 		return
 	}
 	if own := configview.OwnDraft(v.Request, wk.key); own != nil && own.Base == wk.base && v.Ops.Drafts.Holds(v.Caller(), wk.change()) {
@@ -150,7 +146,7 @@ func (v *view) keepDraft(ctx context.Context, wk *form) {
 // saved a different version in the meantime.
 func (v *view) dropPublishedDraft(wk *form) {
 	own := configview.OwnDraft(v.Request, wk.key)
-	if own == nil || wk.gray != "" || !v.IsWrite() {
+	if own == nil || !wk.hasDraft() || !v.IsWrite() {
 		return
 	}
 	if own.Version != wk.draft && !v.Ops.Drafts.Holds(v.Caller(), wk.change()) {

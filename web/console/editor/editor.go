@@ -40,6 +40,7 @@ func routes(r *page.Router) {
 	members.Get(page.PathNew, on((*view).newPage))
 	one.Get(page.PathEdit, on((*view).editPage))
 	members.Get(page.PathMerge, on((*view).mergePage))
+	members.Get(page.PathEditRequest, on((*view).requestPage))
 	members.Get(pathName, on((*view).checkName))
 	one.Get(pathOthers, on((*view).others))
 	members.Get(pathReceivers, on((*view).receivers))
@@ -112,14 +113,27 @@ type form struct {
 	base uint64
 	// draft is the version of the saved draft, 0 if there is none.
 	draft uint64
-	// request is the number of the request that the form updates, 0 for none.
-	request uint64
+	// request is the request whose change the form edits, if any.
+	request editedRequest
 	// undo is the revision whose undo opened the merge view, 0 for none.
 	undo uint64
 }
 
 // isNew reports whether the form creates a configuration. Only then can its group and data ID be edited.
 func (w *form) isNew() bool { return w.base == 0 && w.gray == "" }
+
+// hasDraft reports whether the form is saved as the user's draft of the configuration.
+func (w *form) hasDraft() bool { return w.gray == "" && w.request.id == 0 }
+
+// isHidden reports whether the content only stands for one that is secret as a whole.
+func (w *form) isHidden() bool {
+	return ops.IsPlaceholder(w.content) || w.request.id != 0 && ops.IsRequestedWhole(w.content)
+}
+
+// hasRequestedSecrets reports whether the content has placeholders for the secrets of the request that it edits.
+func (w *form) hasRequestedSecrets() bool {
+	return w.request.id != 0 && bytes.Contains(w.content, []byte(ops.RequestedSecret))
+}
 
 // publishedContent returns the content with the line endings to publish.
 func (w *form) publishedContent() []byte {
@@ -132,7 +146,7 @@ func (w *form) publishedContent() []byte {
 // change returns the form for the operations on an editor's text.
 func (w *form) change() ops.Change {
 	ch := ops.Change{PublishRequest: config.PublishRequest{Key: w.key, Content: w.content, Attributes: w.Attributes, IfRevision: w.base}}
-	ch.Parsed = w.parsed
+	ch.Parsed, ch.Edits = w.parsed, w.request.text
 	if w.gray != "" {
 		ch.Gray = &config.GrayTarget{Name: w.gray}
 	}
@@ -200,9 +214,10 @@ func (v *view) readForm() form {
 	w := form{
 		key:  v.typedKey(),
 		gray: v.Value("gray"), crlf: v.Value("eol") == "crlf", base: v.Revision("base"), draft: v.Revision("draft"),
-		Attributes: configview.ReadAttributes(v.Request), request: v.Revision(fieldRequest), undo: v.Revision(fieldUndone),
+		Attributes: configview.ReadAttributes(v.Request), undo: v.Revision(fieldUndone),
 	}
 	v.Namespace, w.parsed = w.key.Namespace, new(format.Contents)
+	w.request = v.readRequest(w.key)
 	w.content, _ = ops.UnixLines([]byte(v.Ctx.FormValue("content")))
 	if w.Type == "" {
 		w.detect, w.Type = true, string(format.Detect(w.key.DataID, w.content))
@@ -265,7 +280,6 @@ func (v *view) editPage() error {
 			return v.showHiddenDraft(saved)
 		}
 		w.Attributes, w.content, w.base, w.draft, w.detect = saved.Attributes, text, saved.Base, saved.Version, saved.Type == ""
-		w.request = v.Revision(fieldRequest)
 		v.hideUnchanged(&w)
 	}
 	m := v.editor(w, formErrors{})
@@ -331,8 +345,8 @@ func (v *view) editor(wk form, wrong formErrors) edit.Model {
 	w := edit.TextsIn(v.Words)
 	h := v.publishedOf(wk.key, wk.gray)
 	otherDraft := v.matchDraft(&wk)
-	title := w.NewTitle
-	if !wk.isNew() {
+	title, hasNames := w.NewTitle, wk.isNew() && wk.request.id == 0
+	if !hasNames {
 		title = i18n.Fill(w.Title, wk.key.DataID)
 	}
 	m := edit.Model{
@@ -341,14 +355,12 @@ func (v *view) editor(wk form, wrong formErrors) edit.Model {
 		DraftVersion: strconv.FormatUint(wk.draft, 10), FormatURL: pathFormat, Phrases: asJSON(v.Words.EditorPhrases()), ScriptTexts: asJSON(w.ForScript()),
 		Back: page.PathConfigs + "?" + url.Values{"ns": {wk.key.Namespace}}.Encode(),
 	}
+	m.ReviewText = w.Review
 	m.ReceiversURL, m.TypeName = pathReceivers, v.typeName(wk.Type)
 	m.SetOriginal(string(v.original(&wk)))
 	m.Content = v.editorText(wk) // after SetOriginal, because the script ignores tags when it compares
 	v.addSecretsNotice(&m, &wk)
 	m.Hidden = [][2]string{{"ns", wk.key.Namespace}, {"base", strconv.FormatUint(wk.base, 10)}}
-	if wk.request != 0 {
-		m.Hidden = append(m.Hidden, [2]string{fieldRequest, strconv.FormatUint(wk.request, 10)})
-	}
 	if wk.undo != 0 {
 		m.Hidden = append(m.Hidden, [2]string{fieldUndone, strconv.FormatUint(wk.undo, 10)})
 	}
@@ -368,7 +380,7 @@ func (v *view) editor(wk form, wrong formErrors) edit.Model {
 	if v.isApplied(&wk) {
 		m.Notes = append(m.Notes, w.Applied)
 	}
-	if wk.isNew() {
+	if hasNames {
 		m.Names = []components.Field{
 			{Name: "dataId", Label: v.Words.Parts.DataID, Value: wk.key.DataID, Placeholder: w.DataIDHint, Error: wrong.dataID, Required: true, MaxLength: strconv.Itoa(resource.MaxDataID), Autofocus: wk.key.DataID == "", Autocomplete: "off"},
 			{Name: "group", Label: v.Words.Parts.Group, Value: wk.key.Group, Error: wrong.group, Required: true, MaxLength: strconv.Itoa(resource.MaxGroup), Autocomplete: "off"},
@@ -381,6 +393,7 @@ func (v *view) editor(wk form, wrong formErrors) edit.Model {
 		m.Hidden = append(m.Hidden, [2]string{"group", wk.key.Group}, [2]string{"dataId", wk.key.DataID})
 		if v.Caller().May(auth.View, auth.OfConfig(wk.key)) {
 			m.Live = v.liveState(wk)
+			m.Waiting = configview.WaitingChanges(v.Request, wk.key, wk.request.id)
 		}
 	}
 	if wk.gray != "" {
@@ -391,17 +404,24 @@ func (v *view) editor(wk form, wrong formErrors) edit.Model {
 	if wk.detect {
 		m.Type = string(format.Detect(wk.key.DataID, wk.content))
 	}
-	m.CheckURL = pathCheck + page.KeyQuery(wk.key, "base", strconv.FormatUint(wk.base, 10), "gray", wk.gray)
+	m.CheckURL = pathCheck + page.KeyQuery(wk.key, wk.request.query("base", strconv.FormatUint(wk.base, 10), "gray", wk.gray)...)
 	m.NewDraftURL, m.ReloadURL = pathDraft, page.PathEdit+page.KeyQuery(wk.key)
+	if wk.request.id != 0 {
+		v.addRequest(&m, &wk)
+	}
 	if wk.gray != "" {
 		m.Hidden = append(m.Hidden, [2]string{"type", wk.Type})
 		return m
 	}
-	m.OtherDraft, m.ChoicesQuery = otherDraft, v.choicesQuery(&wk)
+	if !wk.request.isForSome() {
+		m.Types, m.Attributes = v.typeOptions(wk), v.attributeFields(&wk, wrong)
+	}
+	if !wk.hasDraft() {
+		return m
+	}
+	m.OtherDraft, m.ChoicesQuery = otherDraft, v.choicesQuery()
 	m.HasDraft, m.DiscardURL, m.DiscardFields = wk.draft != 0, pathDrop, page.KeyFields(wk.key)
 	m.DiscardFields = append(m.DiscardFields, [2]string{"version", strconv.FormatUint(wk.draft, 10)})
-	m.Types = v.typeOptions(wk)
-	m.Attributes = v.attributeFields(&wk, wrong)
 	if resource.CheckKey(wk.key) == nil {
 		m.DraftURL = pathDraft + page.KeyQuery(wk.key, "base", strconv.FormatUint(wk.base, 10))
 	}
@@ -474,18 +494,21 @@ func asJSON(texts map[string]string) string {
 	return string(b)
 }
 
+// attributeFields returns the type and the attributes as hidden fields.
+func (w *form) attributeFields(words *i18n.Words) [][2]string {
+	fields := [][2]string{{"type", w.Type}}
+	for _, a := range configview.Attributes(words) {
+		fields = append(fields, [2]string{a.Input, w.Get(a.Field)})
+	}
+	return fields
+}
+
 // fields returns the form as hidden fields, without the content.
 func (w *form) fields(words *i18n.Words) [][2]string {
 	fields := append(page.KeyFields(w.key), [][2]string{
 		{"base", strconv.FormatUint(w.base, 10)}, {"draft", strconv.FormatUint(w.draft, 10)},
-		{"type", w.Type},
 	}...)
-	for _, a := range configview.Attributes(words) {
-		fields = append(fields, [2]string{a.Input, w.Get(a.Field)})
-	}
-	if w.request != 0 {
-		fields = append(fields, [2]string{fieldRequest, strconv.FormatUint(w.request, 10)})
-	}
+	fields = append(append(fields, w.attributeFields(words)...), w.request.fields()...)
 	if w.gray != "" {
 		fields = append(fields, [2]string{"gray", w.gray})
 	}

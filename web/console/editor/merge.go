@@ -87,7 +87,7 @@ func (v *view) merge(wk *form, h *published) error {
 		}
 		if conflicts > 0 {
 			told.Conflict, told.Result = true, i18n.Fill(w.MergeConflicts, v.Count(conflicts))
-		} else if bytes.Contains(wk.content, []byte("((hidden-changed))")) {
+		} else if wk.request.id == 0 && bytes.Contains(wk.content, []byte("((hidden-changed))")) {
 			told.Conflict, told.Result = true, w.MergeSecret
 		}
 	}
@@ -109,8 +109,8 @@ func (v *view) mergeReason(wk *form, h *published, causes []ops.Version) string 
 	switch {
 	case wk.undo != 0:
 		return i18n.Fill(w.MergeUndo, strconv.FormatUint(wk.undo, 10), reason)
-	case wk.request != 0:
-		return i18n.Fill(w.MergeRequest, strconv.FormatUint(wk.request, 10), reason)
+	case wk.request.id != 0:
+		return i18n.Fill(w.MergeRequest, wk.request.number(), reason)
 	}
 	return i18n.Fill(w.MergeKept, reason)
 }

@@ -15,7 +15,7 @@ const pathName = page.PathEdit + "/name"
 // isTaken reports whether the form would create a configuration that exists. A request or an undo is merged instead,
 // because its name is fixed.
 func (v *view) isTaken(wk *form) bool {
-	return wk.isNew() && wk.request == 0 && wk.undo == 0 && v.publishedOf(wk.key, "") != nil
+	return wk.isNew() && wk.request.id == 0 && wk.undo == 0 && v.publishedOf(wk.key, "") != nil
 }
 
 // takenName returns the refusal of a new configuration's name, with a link to the one that has it. It is zero for a free name.

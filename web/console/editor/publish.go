@@ -40,9 +40,9 @@ func (v *view) showEditor(status int, wk form, wrong formErrors) error {
 // reviewURL returns the address of the review without its kept form.
 func reviewURL(wk *form) string {
 	if wk.gray != "" {
-		return pathReview + page.KeyQuery(wk.key, "gray", wk.gray)
+		return pathReview + page.KeyQuery(wk.key, wk.request.query("gray", wk.gray)...)
 	}
-	return pathReview + page.KeyQuery(wk.key)
+	return pathReview + page.KeyQuery(wk.key, wk.request.query()...)
 }
 
 // keepEditor gives an address to an editor that answers a form. `do` is the field with which review shows it again.
@@ -88,6 +88,9 @@ func (v *view) keptReview() error {
 	if err != nil {
 		return review.Expired(v.Request, page.PathConfigs)
 	}
+	if id := v.Revision(fieldRequest); id != 0 {
+		return review.Expired(v.Request, page.EditRequestURL(id, k))
+	}
 	return review.Expired(v.Request, page.PathEdit+page.KeyQuery(k, "gray", v.Value("gray")))
 }
 
@@ -132,7 +135,8 @@ func (v *view) allow(k config.Key) error {
 func (v *view) showDenied(wk *form, err error) error {
 	wrong, ok := v.validate(wk)
 	h := v.publishedOf(wk.key, wk.gray)
-	if !ok || wk.isStale(h) || !v.Caller().May(auth.View, auth.OfConfig(wk.key)) { // the review needs the published content
+	mayReview := wk.request.id == 0 && v.Caller().May(auth.View, auth.OfConfig(wk.key)) // the review needs the published content
+	if !ok || wk.isStale(h) || !mayReview {
 		wrong.problem = v.deniedText(err, wk)
 		return v.showEditor(fiber.StatusForbidden, *wk, wrong)
 	}
@@ -159,6 +163,9 @@ func (v *view) askOwner(h *published) string {
 // ifValid calls `next` if the form can be published. Otherwise it shows the errors, a merge with a newer version,
 // or a notice that nothing changed.
 func (v *view) ifValid(wk *form, next func(*published, []format.Problem) error) error {
+	if status, problem := v.checkRequest(wk); problem != "" {
+		return v.showEditor(status, *wk, formErrors{problem: problem})
+	}
 	wrong, ok := v.validate(wk)
 	if !ok {
 		return v.showEditor(fiber.StatusBadRequest, *wk, wrong)
@@ -172,8 +179,10 @@ func (v *view) ifValid(wk *form, next func(*published, []format.Problem) error) 
 			return v.showEditor(fiber.StatusBadRequest, *wk, wrong)
 		}
 	}
+	// A request can't drop one of its files, so it can leave that one as it is.
+	hasOtherFiles := wk.request.text != nil && len(wk.request.text.Request.Items) > 1
 	switch {
-	case wk.gray == "" && wk.equals(h):
+	case wk.gray == "" && wk.equals(h) && !hasOtherFiles:
 		v.dropPublishedDraft(wk)
 		return v.showNoChange(wk, h)
 	case v.isTaken(wk):
@@ -228,7 +237,7 @@ func (v *view) readDecision(wk *form, h *published) (p decision, ok bool) {
 		canary:   wk.gray != "" || v.Ctx.FormValue("for") == "some", target: rollout.Read(v.Request), latest: v.Revision("canary"),
 		guarded: v.Ctx.FormValue("for") == "guarded", merge: v.Ctx.FormValue("merge") != "",
 	}
-	if _, fixed := fixedRule(wk, h); p.canary && !fixed {
+	if _, fixed := fixedRule(wk, h); p.canary && !fixed && wk.request.id == 0 {
 		_, p.wrongTarget = p.target.Rule(v.Words)
 	}
 	if p.Scheduled && p.merge && !p.canary && !p.guarded {
@@ -250,7 +259,10 @@ func (v *view) publish() error {
 		if !ok {
 			return v.showReview(fiber.StatusBadRequest, &wk, h, warnings, p)
 		}
-		if p.Asks || p.Scheduled || wk.request != 0 {
+		if wk.request.id != 0 {
+			return v.submitRequest(&wk, h, warnings, &p)
+		}
+		if p.Asks || p.Scheduled {
 			return v.ask(&wk, h, warnings, &p)
 		}
 		out, err := v.save(v.Ctx.UserContext(), &wk, h, &p)
@@ -319,11 +331,7 @@ func (v *view) save(ctx context.Context, wk *form, h *published, p *decision) (o
 // ask opens a request for approval, or schedules the changes.
 func (v *view) ask(wk *form, h *published, warnings []format.Problem, p *decision) error {
 	d, err := v.request(wk, h, p)
-	if err == nil && wk.request != 0 {
-		if err = v.Ops.Requests.Resolve(v.Ctx.UserContext(), v.Caller(), wk.request, d); err == nil {
-			err = v.Done(page.RequestURL(wk.request), i18n.Fill(requests.TextsIn(v.Words).Updated, strconv.FormatUint(wk.request, 10)), "")
-		}
-	} else if err == nil {
+	if err == nil {
 		err = confirm.OpenRequest(v.Request, ops.NewRequest{Title: p.Comment, PublishMs: p.PublishMs, Direct: p.Scheduled, Changes: []ops.Change{d}})
 	}
 	switch status := page.StatusOf(err); {
@@ -404,6 +412,9 @@ func (v *view) showNoChange(wk *form, h *published) error {
 	w := publish.TextsIn(v.Words)
 	r := v.reviewOf(wk)
 	r.Empty = &components.Empty{Title: w.NothingNew, Text: w.NothingNewText, Href: page.ConfigURL(wk.key, page.TabContent), Action: edit.TextsIn(v.Words).Back, Icon: "good"}
+	if wk.request.id != 0 {
+		r.Empty.Href, r.Empty.Action = page.RequestURL(wk.request.id), edit.TextsIn(v.Words).BackToRequest
+	}
 	if wk.isStale(h) {
 		r.Empty.Title = w.AlreadyPublished
 		r.Empty.Text = i18n.Fill(w.AlreadyPublishedText, strconv.FormatUint(h.revision, 10))
@@ -414,7 +425,7 @@ func (v *view) showNoChange(wk *form, h *published) error {
 // reviewOf returns the review of a form, without its file.
 func (v *view) reviewOf(wk *form) *review.Review {
 	w := publish.TextsIn(v.Words)
-	r := &review.Review{Request: v.Request, Verb: w.Publish, Gradual: true, Updates: wk.request != 0, Address: reviewURL(wk)}
+	r := &review.Review{Request: v.Request, Verb: w.Publish, Gradual: true, Address: reviewURL(wk)}
 	r.Proposal = publish.Proposal{
 		Heading: i18n.Fill(w.Title, wk.key.DataID), Group: v.groupLink(wk.key),
 		Action: pathPublish, Hidden: wk.fields(v.Words), Content: string(wk.content), Editor: pathReview, Keep: review.Token(wk.key, wk.gray),
@@ -444,7 +455,11 @@ func (v *view) showReview(status int, wk *form, h *published, warnings []format.
 	if wk.gray != "" {
 		f.Notes = append(f.Notes, i18n.Fill(edit.TextsIn(v.Words).Variant, rollout.Name(v.Words, wk.gray)))
 	}
-	if ch, err := v.request(wk, h, &p); err == nil && wk.request == 0 {
+	if wk.request.id != 0 {
+		r.Files = []review.File{f}
+		return v.showRequestReview(status, r, wk, p.problem)
+	}
+	if ch, err := v.request(wk, h, &p); err == nil {
 		f.Plan = v.Ops.Configs.Disturbs(v.Ctx.UserContext(), v.Caller(), ch)
 	}
 	r.Files = []review.File{f}

@@ -87,5 +87,6 @@ func (v *view) addSecretsNotice(m *edit.Model, w *form) {
 	if !v.CanWrite(auth.OfConfig(w.key)) {
 		m.SecretsNotice = components.SecretTextsIn(v.Words).ReadOnly
 	}
-	m.Reveal = v.RevealForm(w.key, pathReveal+page.KeyQuery(w.key, "gray", w.gray), v.Item(w.key) != nil)
+	hasStored := v.Item(w.key) != nil || w.hasRequestedSecrets()
+	m.Reveal = v.RevealForm(w.key, pathReveal+page.KeyQuery(w.key, w.request.query("gray", w.gray)...), hasStored)
 }

@@ -20,40 +20,83 @@ import (
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/publish"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/activityview"
 	"github.com/nacre-server/nacre/web/console/page/configview"
 	"github.com/nacre-server/nacre/web/console/page/stageview"
 )
 
-// addRequests adds the schedules that can't run, and the open requests. Those wait for their reviewers or, if they are
-// stale, for their authors. Requests that wait for this user are listed whatever the switcher selects.
+// addRequests adds the schedules that didn't or can't go out, and the requests that wait. Those wait for their reviewers, for their
+// authors if they are stale, for a user who publishes them, or for their time. The user's own are listed whatever the switcher selects.
 func (v *view) addRequests(ctx context.Context) {
-	var blocked, own, others []home.Item
-	for _, r := range v.Ops.Requests.Blocked(ctx, v.Caller(), v.Scope()) {
-		item := v.request(r, "")
-		item.Tone, item.Text = "wait", publish.ProgressTextsIn(v.Words).CannotRun
-		blocked = append(blocked, item)
-	}
-	for _, r := range v.Ops.Requests.Waiting(v.Caller()) {
-		item := v.request(r, "")
-		item.Action.Text = v.w.Review
-		own = append(own, item)
-	}
+	all := page.PathRequests + "?show=open"
+	isListed := v.addSchedules(ctx)
+	var own, others []home.Item
 	for _, r := range v.Ops.Requests.List(v.Caller(), "", true) {
-		switch isStale := v.Ops.Requests.IsStale(r); {
-		case r.Status != review.Open:
-		case isStale && r.IsAuthor(v.User.Name):
-			own = append(own, v.request(r, v.w.NeedsUpdate))
-		case r.Namespace != cmp.Or(v.Scope(), r.Namespace):
-		case isStale:
-			others = append(others, v.request(r, v.w.NeedsUpdate))
-		case !v.Ops.Requests.MayReview(v.Caller(), r):
-			others = append(others, v.request(r, v.w.AwaitsApproval))
+		state, isOwn := v.waitsFor(r)
+		item := v.request(r, state)
+		if isOwn && state == "" {
+			item.Action.Text = v.w.Review
+		}
+		switch {
+		case isListed[r.ID]:
+		case isOwn:
+			own = append(own, item)
+		case v.isInScope(r):
+			others = append(others, item)
 		}
 	}
-	all := page.PathRequests + "?show=open"
-	v.attend(blocked, all)
 	v.m.Waiting = append(v.m.Waiting, v.limited(own, 0, all)...)
 	v.m.InProgress = append(v.m.InProgress, v.limited(others, 0, all)...)
+}
+
+func (v *view) isInScope(r *review.Request) bool {
+	return r.Namespace == cmp.Or(v.Scope(), r.Namespace)
+}
+
+// addSchedules adds those that need attention, and returns their numbers.
+func (v *view) addSchedules(ctx context.Context) map[uint64]bool {
+	isListed := make(map[uint64]bool)
+	var items []home.Item
+	all := page.PathRequests + "?show=open"
+	add := func(r *review.Request, text, state string) {
+		if !v.isInScope(r) && !r.IsAuthor(v.User.Name) {
+			return
+		}
+		item := v.request(r, state)
+		item.Tone, item.Text = "wait", text
+		items, isListed[r.ID] = append(items, item), true
+		if r.Status.IsClosed() {
+			all = page.PathRequests + "?show=closed"
+		}
+	}
+	for _, r := range v.Ops.Requests.Blocked(ctx, v.Caller(), "") {
+		add(r, publish.ProgressTextsIn(v.Words).CannotRun, v.Appointment(r.PublishMs))
+	}
+	for _, r := range v.Ops.Requests.Unpublished(v.Caller()) {
+		state := v.w.AwaitsApproval
+		if r.Status.IsClosed() {
+			state = activityview.RequestState(v.Words, r.Status).Text
+		}
+		add(r, i18n.Fill(v.w.NotPublished, v.Appointment(r.PublishMs)), state)
+	}
+	v.attend(items, all)
+	return isListed
+}
+
+// waitsFor says what a request waits for, and whether that is this user. The state is "" if the user can review the request.
+func (v *view) waitsFor(r *review.Request) (state string, isOwn bool) {
+	isAuthor := r.IsAuthor(v.User.Name)
+	switch {
+	case v.Ops.Requests.IsStale(r):
+		return v.w.NeedsUpdate, isAuthor
+	case r.Status == review.Scheduled:
+		return i18n.Fill(v.w.ScheduledFor, v.Appointment(r.PublishMs)), false
+	case r.Status == review.Approved:
+		return v.w.AwaitsPublish, (isAuthor || r.Reviewer == v.User.Name) && v.Ops.Requests.May(v.Caller(), r, ops.ActPublish)
+	case v.Ops.Requests.MayReview(v.Caller(), r):
+		return "", true
+	}
+	return v.w.AwaitsApproval, false
 }
 
 func (v *view) request(r *review.Request, state string) home.Item {

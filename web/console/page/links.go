@@ -224,6 +224,14 @@ func ActivityURL(ns, filter string, aroundMs int64) string {
 // RequestURL returns the URL of a request for approval.
 func RequestURL(id uint64) string { return PathRequests + "/request?id=" + strconv.FormatUint(id, 10) }
 
+// PathEditRequest is the editor of a request's change.
+const PathEditRequest = PathEdit + "/request"
+
+// EditRequestURL returns the URL of the editor with the change of k in a request.
+func EditRequestURL(id uint64, k config.Key) string {
+	return PathEditRequest + KeyQuery(k, "request", strconv.FormatUint(id, 10))
+}
+
 // UserURL returns the URL of a user's page.
 func UserURL(name string) string { return PathUsers + "/user?" + url.Values{"user": {name}}.Encode() }
 

@@ -1,7 +1,6 @@
 package requests
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,70 +14,158 @@ import (
 	"github.com/nacre-server/nacre/views/publish"
 	views "github.com/nacre-server/nacre/views/requests"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/confirm"
 )
 
-// doReveal is the action that shows the page with its secrets.
-const doReveal = "reveal"
+// The actions of the page that review.Action lacks.
+const (
+	// doReveal shows the page with its secrets.
+	doReveal = "reveal"
+	// doEdit opens the change in fieldEdit in the editor.
+	doEdit = "edit"
+	// doContinue opens a closed request again, if it has nothing to edit.
+	doContinue = "continue"
+)
 
 // Fields of the decision.
 const (
 	fieldText = "text"
 	// fieldPublish publishes a request once it is approved.
 	fieldPublish = "publish"
+	// fieldEdit is the number of a change, from 1.
+	fieldEdit = "edit"
 )
 
-// act executes the action in the form field "do".
+// action returns the name of the action that the pressed button and the fields ask for.
+func (v *view) action() string {
+	switch do := v.Value("do"); {
+	case do == "" && v.Value(fieldPublish) != "":
+		return review.ActApprove
+	case do == "" && v.Value(fieldEdit) != "":
+		return doEdit
+	case do == ops.ActPublish && v.hasTime():
+		return review.ActSchedule
+	default:
+		return do
+	}
+}
+
+func (v *view) hasTime() bool { return v.Ctx.FormValue(page.FieldPublishAt) != "" }
+
+// act saves the comments of the form, and executes its action. After a refusal, the page has what isn't saved yet.
 func (v *view) act() error {
 	r, err := v.Ops.Requests.Get(v.Caller(), v.Revision("id"))
 	if err != nil {
 		return err
 	}
-	w, do := views.TextsIn(v.Words), v.Value("do")
-	if do == "" && v.Value(fieldPublish) != "" {
-		do = review.ActApprove
-	}
-	hasTime := v.Ctx.FormValue(page.FieldPublishAt) != ""
-	if do == ops.ActPublish && hasTime {
-		do = review.ActSchedule
-	}
-	ctx := v.Ctx.UserContext()
-	said := map[string]string{
-		review.ActApprove: w.Approved, review.ActReject: w.Rejected, review.ActWithdraw: w.Withdrawn,
-		review.ActSchedule: w.Scheduled, review.ActCancel: w.Canceled,
-		review.ActComment: w.Commented, review.ActUpdate: w.Updated, ops.ActPublish: w.Published,
-	}[do]
+	w := views.TextsIn(v.Words)
 	updates, noUpdates := v.NumberCondition("updates")
-	a := review.Action{Name: do, Text: v.typed(fieldText), Updates: uint32(updates), IfUpdates: noUpdates == nil}
+	a := review.Action{Name: v.action(), Text: v.typed(fieldText), Updates: uint32(updates), IfUpdates: noUpdates == nil}
 	a.PublishMs = page.FormTime(v.Ctx, page.FieldPublishAt)
-	switch {
-	case do == doReveal:
-		return v.render(fiber.StatusOK, r, refusal{})
-	case said == "":
-		return v.NotFound()
-	case do == review.ActComment: // it decides nothing, so it needs no condition
-		a.Side = v.Ctx.FormValue("side")
-		a.Item, _ = strconv.Atoi(v.Ctx.FormValue("item"))
-		a.Line, _ = strconv.Atoi(v.Ctx.FormValue("line"))
-		if a.Text = cmp.Or(v.typed(lineField(a.Item, a.Side, a.Line)), a.Text); a.Text == "" && a.Item == 0 {
-			return v.render(fiber.StatusBadRequest, r, refusal{comment: w.CommentMissing})
-		}
-	case noUpdates != nil:
-		return v.refuse(r.ID, noUpdates)
-	case (hasTime || do == review.ActSchedule) && a.PublishMs == 0:
-		return v.render(fiber.StatusBadRequest, r, refusal{time: w.TimeMissing})
+	if a.Name == doReveal {
+		return v.reveal(r)
 	}
-	after, err := v.Ops.Requests.Act(ctx, v.Caller(), r.ID, a)
-	if err == nil && do == review.ActApprove && after.Status != review.Scheduled && v.Ctx.FormValue(fieldPublish) != "" {
-		said = w.Published
-		_, err = v.Ops.Requests.Act(ctx, v.Caller(), r.ID, review.Action{Name: ops.ActPublish, Updates: a.Updates, IfUpdates: true})
-	}
-	if err != nil {
+	if err := v.saveLineComment(r, a); err != nil {
 		return v.refuse(r.ID, err)
 	}
-	if said == w.Published {
-		said = v.publishedText(r)
+	switch {
+	case a.Name == review.ActComment && a.Text == "" && !v.savedLine:
+		return v.render(fiber.StatusBadRequest, r, refusal{comment: w.CommentMissing})
+	case a.Name == review.ActComment, a.Name == doEdit: // they decide nothing, so they need no condition
+		a.IfUpdates = false
+	case noUpdates != nil:
+		return v.refuse(r.ID, noUpdates)
+	case (v.hasTime() || a.Name == review.ActSchedule) && a.PublishMs == 0:
+		return v.render(fiber.StatusBadRequest, r, refusal{time: w.TimeMissing})
 	}
-	return v.Done(v.address(r), i18n.Fill(said, strconv.FormatUint(r.ID, 10)), "")
+	if err := v.execute(r, a); err != nil {
+		return v.refuse(r.ID, err)
+	}
+	return nil
+}
+
+// execute takes an action, and redirects to its result.
+func (v *view) execute(r *review.Request, a review.Action) error {
+	ctx, w := v.Ctx.UserContext(), views.TextsIn(v.Words)
+	done := func(text string) error {
+		return v.Done(v.address(r), i18n.Fill(text, strconv.FormatUint(r.ID, 10)), "")
+	}
+	switch a.Name {
+	case review.ActComment:
+		if err := v.comment(r, a); err != nil {
+			return err
+		}
+		return done(w.Commented)
+	case doEdit:
+		return v.edit(r, a)
+	case doContinue:
+		return v.openAgain(r, a)
+	case review.ActDismiss:
+		if err := v.comment(r, a); err != nil {
+			return err
+		}
+		if err := v.Ops.Requests.Dismiss(ctx, v.Caller(), r.ID); err != nil {
+			return err
+		}
+		return done(w.Dismissed)
+	}
+	after, err := v.Ops.Requests.Act(ctx, v.Caller(), r.ID, a)
+	if err == nil && a.Name == review.ActApprove && after.Status != review.Scheduled && v.Ctx.FormValue(fieldPublish) != "" {
+		a = review.Action{Name: ops.ActPublish, Updates: a.Updates, IfUpdates: true}
+		_, err = v.Ops.Requests.Act(ctx, v.Caller(), r.ID, a)
+	}
+	switch {
+	case err != nil:
+		return err
+	case a.Name == ops.ActPublish:
+		return done(v.publishedText(r))
+	}
+	return done(map[string]string{
+		review.ActApprove: w.Approved, review.ActReject: w.Rejected, review.ActWithdraw: w.Withdrawn,
+		review.ActSchedule: w.Scheduled, review.ActCancel: w.Canceled, review.ActUpdate: w.Updated,
+	}[a.Name])
+}
+
+// comment saves the text of an action that takes none, if there is one.
+func (v *view) comment(r *review.Request, a review.Action) error {
+	if err := a.Check(); err != nil || a.Text == "" {
+		return err
+	}
+	_, err := v.Ops.Requests.Act(v.Ctx.UserContext(), v.Caller(), r.ID, review.Action{Name: review.ActComment, Text: a.Text})
+	return err
+}
+
+func (v *view) edit(r *review.Request, a review.Action) error {
+	number, _ := strconv.Atoi(v.Value(fieldEdit))
+	if number < 1 || number > len(r.Items) {
+		return fault.New(fault.Invalid, "request %d has no configuration %d", r.ID, number)
+	}
+	if err := v.comment(r, a); err != nil {
+		return err
+	}
+	return v.Redirect(page.EditRequestURL(r.ID, r.Key(&r.Items[number-1])))
+}
+
+func (v *view) openAgain(r *review.Request, a review.Action) error {
+	if err := v.comment(r, review.Action{Text: a.Text}); err != nil {
+		return err
+	}
+	opened, err := v.Ops.Requests.Continue(v.Ctx.UserContext(), v.Caller(), ops.Continuation{ID: r.ID, Title: r.Title, PublishMs: a.PublishMs})
+	if err != nil {
+		return err
+	}
+	return confirm.Opened(v.Request, opened.ID, opened.Direct, opened.Existing != "")
+}
+
+// reveal shows the page with its secrets, and with all that was typed.
+func (v *view) reveal(r *review.Request) error {
+	v.reveals = true
+	err := v.render(fiber.StatusOK, r, refusal{})
+	if err != nil {
+		v.reveals = false
+		return v.refuse(r.ID, err)
+	}
+	return nil
 }
 
 // publishedText returns the message that says what publishing a request has done.

@@ -4,18 +4,21 @@ import (
 	"cmp"
 	"fmt"
 	"strconv"
+	"strings"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/publish"
+	views "github.com/nacre-server/nacre/views/requests"
 )
 
 // addLineComments adds the comments on the lines of a configuration, and the links to comment on each line.
 func (s *shown) addLineComments(d *components.Diff, number int, lines storedLines) {
 	d.CommentLabel, d.CommentText = s.w.CommentOnLine, s.w.Comment
 	open, address := s.Ctx.Query("at"), s.address(s.r)
-	if s.IsWrite() { // a comment was refused: show its form again
-		open = s.Ctx.FormValue("item") + "-" + s.Ctx.FormValue("side") + "-" + s.Ctx.FormValue("line")
+	if at, _ := s.typedAtLine(); s.IsWrite() && !s.savedLine {
+		open = at
 	}
 	for i := range d.Sections {
 		rows := d.Sections[i].Rows
@@ -38,39 +41,100 @@ func (s *shown) addLineComments(d *components.Diff, number int, lines storedLine
 			at := fmt.Sprintf("%d-%s-%d", number, side, line)
 			row.CommentHref = address + "&at=" + at + "#comment"
 			if at == open {
-				row.Form = s.lineForm(number, side, line)
+				row.Form, s.m.HasLineForm = s.lineForm(at), true
 			}
 		}
 	}
 }
 
-// comments returns those on a line or, for item 0, on the whole request.
+// comments returns those on a line.
 func (s *shown) comments(item int, side string, line int) (list []components.Comment) {
 	for _, c := range s.r.Comments {
 		if c.Item == item && c.Side == side && c.Line == line {
-			user := cmp.Or(c.User, publish.ProgressTextsIn(s.Words).Server)
-			if c.User == "" {
-				c.Text = s.InZone(c.Text)
-			}
-			list = append(list, components.Comment{User: user, Text: c.Text, Time: s.Moment(c.AtMs)})
+			list = append(list, s.commentOf(c))
 		}
 	}
 	return list
 }
 
-// lineField returns the name of the field for a comment on a line.
-func lineField(item int, side string, line int) string {
-	return fmt.Sprintf("comment-%d-%s-%d", item, side, line)
+func (s *shown) commentOf(c review.Comment) components.Comment {
+	if c.User == "" {
+		c.Text = s.InZone(c.Text)
+	}
+	return components.Comment{User: cmp.Or(c.User, publish.ProgressTextsIn(s.Words).Server), Text: c.Text, Time: s.Moment(c.AtMs)}
 }
 
-func (s *shown) lineForm(item int, side string, line int) *components.CommentForm {
-	name := lineField(item, side, line)
-	place := [][2]string{{"do", review.ActComment}, {"item", strconv.Itoa(item)}, {"side", side}, {"line", strconv.Itoa(line)}}
+// addThread adds the comments on the whole request and what users have done with it, in their order.
+func (s *shown) addThread() {
+	r, m := s.r, &s.m
+	m.IsOwn = r.IsAuthor(s.User.Name)
+	listed := 0
+	addComments := func(upTo int) {
+		for ; listed < upTo; listed++ {
+			if c := r.Comments[listed]; c.Item == 0 {
+				m.Thread = append(m.Thread, views.Entry{Comment: s.commentOf(c)})
+			}
+		}
+	}
+	updates := uint64(r.Updates)
+	for _, step := range r.Steps {
+		if step.Action == review.ActUpdate {
+			updates--
+		}
+	}
+	texts := map[string]string{
+		review.ActUpdate: s.w.HasUpdated, review.ActApprove: s.w.HasApproved, review.ActReject: s.w.HasRejected,
+		review.ActWithdraw: s.w.HasWithdrawn, review.ActSchedule: s.w.HasScheduled, review.ActCancel: s.w.HasCanceled,
+	}
+	for _, step := range r.Steps {
+		addComments(step.Comment - 1)
+		event := views.Entry{Comment: s.commentOf(review.Comment{User: step.User, AtMs: step.AtMs, Text: texts[step.Action]}), IsEvent: true}
+		if step.Action == review.ActUpdate {
+			event.Link = components.Tab{Text: s.w.ShowUpdate, Href: sinceURL(r, updates)}
+			updates++
+		}
+		if event.Text != "" {
+			m.Thread = append(m.Thread, event)
+		}
+		addComments(step.Comment)
+	}
+	addComments(len(r.Comments))
+}
+
+// fieldAtLine begins the name of the field for a comment on a line. The rest is its place, as in 1-new-14.
+const fieldAtLine = "comment-"
+
+// typedAtLine returns the place of the form's comment on a line, and its text. Both are "" if the form has no such field.
+func (v *view) typedAtLine() (at, text string) {
+	for name := range v.Fields() {
+		if at, ok := strings.CutPrefix(name, fieldAtLine); ok {
+			return at, v.typed(name)
+		}
+	}
+	return "", ""
+}
+
+// saveLineComment saves the comment on a line that was sent with the action `with`, if there is one.
+func (v *view) saveLineComment(r *review.Request, with review.Action) error {
+	at, text := v.typedAtLine()
+	if text == "" {
+		return nil
+	}
+	a := review.Action{Text: text, Updates: with.Updates, IfUpdates: with.IfUpdates}
+	if _, err := fmt.Sscanf(at, "%d-%3s-%d", &a.Item, &a.Side, &a.Line); err != nil {
+		return fault.New(fault.Invalid, "the request has no line %.40q", at)
+	}
+	err := v.Ops.Requests.CommentOnLine(v.Ctx.UserContext(), v.Caller(), r.ID, a)
+	v.savedLine = err == nil
+	return err
+}
+
+func (s *shown) lineForm(at string) *components.CommentForm {
+	name := fieldAtLine + at
 	return &components.CommentForm{
-		Action: pathRequest, CSRF: s.CSRF(), Hidden: append(s.placeFields(), place...),
 		Button: s.w.AddComment, Cancel: s.w.CloseForm, CancelHref: s.address(s.r),
 		Text: components.Field{
-			Name: name, Label: s.w.Comment, Value: s.Ctx.FormValue(name), Required: true, Autofocus: true,
+			Name: name, Label: s.w.Comment, Value: s.Ctx.FormValue(name), Form: views.FormID, Autofocus: true,
 			MaxLength: strconv.Itoa(review.MaxText),
 		},
 	}

@@ -102,8 +102,7 @@ func (s *shown) isBlocked() bool { return s.isStale() || s.blockers.Invalid != n
 
 // hasPassed reports whether the request is too late for its time.
 func (s *shown) hasPassed() bool {
-	isLate := s.r.Status == review.Open && s.r.PublishMs != 0 && s.r.PublishMs < s.Now.UnixMilli()
-	return isLate || s.Ops.Requests.IsMissed(s.r)
+	return s.Ops.Requests.IsOverdue(s.r) || s.Ops.Requests.IsMissed(s.r)
 }
 
 // keepsTime reports whether the request has a time at which it can be published as it is.
@@ -116,7 +115,7 @@ func (s *shown) addDecision(way *reviewpage.Way) {
 	switch {
 	case s.isOutdated:
 		s.m.Checks = []components.State{{Text: s.w.WasUpdated}}
-		s.m.Next = components.Tab{Text: s.w.ShowUpdate, Href: page.RequestURL(r.ID)}
+		s.m.Next = components.Tab{Text: s.w.ShowUpdate, Href: sinceURL(r, s.shownUpdates)}
 		return
 	case s.isStale():
 		s.offerUpdate()
@@ -177,8 +176,9 @@ func (s *shown) offerUpdate() {
 	case !s.mayWrite():
 	case b.Conflicts != nil:
 		k := b.Conflicts[0]
-		if isOwn && slices.ContainsFunc(r.Items, func(it review.Item) bool { return r.Key(&it) == k && !it.Remove }) {
-			s.m.Next = components.Tab{Text: s.w.Update, Href: page.PathMerge + page.KeyQuery(k, "request", strconv.FormatUint(r.ID, 10))}
+		if edit := s.editOf(slices.Index(s.configKeys(), k)); edit != nil {
+			edit.ID, edit.Text, edit.Detail = "edit-request", s.w.Update, s.w.OpensConflict
+			s.m.Edit = edit
 		}
 	case isOwn || !r.Direct:
 		detail := s.w.MergesNewer

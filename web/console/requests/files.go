@@ -69,7 +69,7 @@ func (s *shown) placeFields() [][2]string {
 
 // proposals returns the changes from index `from` on, with the secrets that the form asks to reveal.
 func (s *shown) proposals(from int) ([]ops.Proposal, error) {
-	ctx, reveals := s.Ctx.UserContext(), s.IsWrite() && s.Value("do") == doReveal
+	ctx, reveals := s.Ctx.UserContext(), s.reveals
 	name := s.Ctx.FormValue("secret")
 	list, err := s.Ops.Requests.Proposals(ctx, s.Caller(), s.r.ID, from, reveals && name == "")
 	if err != nil || !reveals || name == "" {
@@ -141,6 +141,9 @@ func (s *shown) addIntro(f *publish.File, i int, p *ops.Proposal) (err error) {
 	}
 	if p.OfCanary != nil {
 		intro.ToAll = s.compareWithPublished(i, p)
+	}
+	if len(s.r.Items) > 1 {
+		intro.Edit = s.editOf(i)
 	}
 	intro.Origin, err = stageview.Origin(s.Request, p.Origin)
 	f.Intro = views.IntroView(intro)

@@ -47,7 +47,8 @@ func (v *view) refresh(r *review.Request) error {
 	s.first = &last[0]
 	s.keys, _ = strconv.Atoi(v.Value(paramKeys))
 	s.mayReveal = v.Value(paramSecrets) == "true"
-	s.isOutdated = v.Value(paramShown) != updatesOf(r)
+	s.shownUpdates = v.Revision(paramShown)
+	s.isOutdated = s.shownUpdates != uint64(r.Updates)
 	if err := s.addState(s.countClients()); err != nil {
 		return err
 	}

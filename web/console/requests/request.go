@@ -33,9 +33,12 @@ type shown struct {
 	mayReveal bool
 	// isOutdated means that the request was updated after its diffs were shown.
 	isOutdated bool
-	blockers   ops.Blockers
-	overlaps   *ops.OverlapFinder
-	refusal    refusal
+	// shownUpdates is the number of updates that the diffs of a refreshed page include.
+	shownUpdates uint64
+	mayEdit      bool
+	blockers     ops.Blockers
+	overlaps     *ops.OverlapFinder
+	refusal      refusal
 }
 
 // refusal says why an action has failed: above the page, beside the comment, or beside the time.
@@ -57,7 +60,7 @@ func (v *view) begin(r *review.Request) *shown {
 	w := views.TextsIn(v.Words)
 	number := i18n.Fill(w.Heading, strconv.FormatUint(r.ID, 10))
 	v.Namespace = r.Namespace // shown in the page layout
-	s := &shown{view: v, r: r, w: w}
+	s := &shown{view: v, r: r, w: w, mayEdit: v.Ops.Requests.MayEdit(v.Caller(), r)}
 	s.m = views.Request{
 		Page: v.Frame(number, page.PathRequests), Texts: w, Number: number, Address: page.RequestURL(r.ID),
 		Title:     configview.RequestTitle(v.Request, r),
@@ -75,6 +78,9 @@ func (v *view) render(status int, r *review.Request, why refusal) error {
 	s.refusal, s.m.Problem = why, why.problem
 	clients := s.countClients()
 	if err := s.addFiles(clients.Files); err != nil {
+		return err
+	}
+	if err := s.addUpdate(); err != nil {
 		return err
 	}
 	if err := s.addState(clients); err != nil {
@@ -110,7 +116,7 @@ func (s *shown) addState(clients *reviewpage.Review) (err error) {
 	r := s.r
 	target := publish.Namespace{Namespace: s.NamespaceItem(r.Namespace, s.NamespaceName(r.Namespace), page.PathConfigs)}
 	s.m.Sentence.Targets = []publish.Namespace{target}
-	s.m.Comments = s.comments(0, "", 0)
+	s.addThread()
 	s.addAnswer()
 	s.addForm()
 	if !r.Status.IsClosed() {
@@ -126,7 +132,10 @@ func (s *shown) addState(clients *reviewpage.Review) (err error) {
 		s.addChecks()
 		s.addDecision(&way)
 		s.addReach(&way)
+		s.offerUnseen()
 	}
+	s.addEdit()
+	s.addLinks()
 	s.addMore()
 	if r.Status == review.Published {
 		return s.addOutcome()

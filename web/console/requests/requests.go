@@ -33,7 +33,11 @@ func routes(r *page.Router) {
 	r.Post(pathRequest, on((*view).act))
 }
 
-type view struct{ *page.Request }
+type view struct {
+	*page.Request
+	// reveals means that the form asks for secrets, and savedLine that its comment on a line is saved.
+	reveals, savedLine bool
+}
 
 // Values of the query parameter "show". By default, the list shows the requests that the user can approve or, if
 // there are none, all open ones.
@@ -80,6 +84,9 @@ func (v *view) list() error {
 		}
 		if len(r.Items) == 1 {
 			row.Changes = r.Items[0].DataID
+		}
+		if r.PublishMs != 0 && (!r.Status.IsClosed() || r.IsDropped()) {
+			row.Time = v.Appointment(r.PublishMs)
 		}
 		row.Changes += " · " + v.NamespaceName(r.Namespace)
 		m.Rows = append(m.Rows, row)

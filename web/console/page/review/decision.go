@@ -105,21 +105,17 @@ func (r *Review) TextToType(files []File) string {
 
 // addForm adds the fields and buttons for the files that can be written, and the end of the sentence that follows them.
 func (r *Review) addForm(m *publish.Model, files []File) {
-	texts := requests.TextsIn(r.Words)
 	f := &publish.Form{Commit: publish.Commit{ID: "commit", HasShortcut: true}}
 	m.Form = f
-	if r.Updates { // the request keeps its title, clients and schedule
-		f.Commit.Labels = []publish.Label{{Action: publish.Phrase{Plain: texts.Update}, Detail: publish.Phrase{Plain: texts.PublishesNothing}}}
+	if r.Updates != nil {
+		r.addUpdate(m, files)
 		return
 	}
 	selected := slices.DeleteFunc(slices.Clone(files), func(f File) bool { return f.Token != "" && !f.Checked })
 	if r.Unlisted > 0 {
 		files = r.Files
 	}
-	f.Comment = &components.Field{
-		Name: "comment", Label: publish.TextsIn(r.Words).Comment, Value: r.Value("comment"), Placeholder: r.Summary,
-		Error: r.Decision.wrongComment, MaxLength: strconv.Itoa(config.MaxComment),
-	}
+	f.Comment = r.commentField()
 	if text := r.TextToType(files); text != "" {
 		f.Confirm = confirm.TypedField(r.Request, text)
 		f.Confirm.Required = r.TextToType(selected) != ""
@@ -142,6 +138,13 @@ func (r *Review) addForm(m *publish.Model, files []File) {
 		}
 		f.Commit.Labels = append(f.Commit.Labels, text)
 		m.Reaches = append(m.Reaches, end)
+	}
+}
+
+func (r *Review) commentField() *components.Field {
+	return &components.Field{
+		Name: "comment", Label: publish.TextsIn(r.Words).Comment, Value: r.Value("comment"), Placeholder: r.Summary,
+		Error: r.Decision.wrongComment, MaxLength: strconv.Itoa(config.MaxComment),
 	}
 }
 

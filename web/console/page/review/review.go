@@ -47,9 +47,9 @@ type Review struct {
 	Typed string
 	// Unlisted is the number of further changes that Files leaves out.
 	Unlisted int
-	// Target replaces the usual choice of clients. Updates means that the form only replaces the content of a request.
+	// Target replaces the usual choice of clients. Updates is nil unless the changes come from a request.
 	Target  *publish.Target
-	Updates bool
+	Updates *Update
 	// Address shows the review again for a kept form. The default is Action.
 	Address string
 
