@@ -240,6 +240,28 @@ func requestSteps() []action {
 			doors:     []door{route("update", ""), form("do=update", "", nil)},
 		},
 		{
+			name: "edit a request", given: givenRequest("approve"), meanwhile: updatesRequest(),
+			want: []string{`"updates":1`, `"status":"open"`, `workers: 8`},
+			doors: []door{{
+				page: "/console/config/edit/request?request={request}&" + appFilePage,
+				steps: []step{
+					{form: "/console/config/review", set: map[string]string{"content": "workers: 8"}},
+					{form: "/console/config/publish"},
+				},
+			}},
+		},
+		{
+			name: "edit a rejected request as a new one", given: givenRequest("reject"), meanwhile: colleaguePublishes,
+			want: []string{`"status":"rejected"`, `"status":"open"`, `workers: 8`},
+			doors: []door{{
+				page: "/console/config/edit/request?request={request}&" + appFilePage,
+				steps: []step{
+					{form: "/console/config/review", set: map[string]string{"content": "workers: 8"}},
+					{form: "/console/config/publish"},
+				},
+			}},
+		},
+		{
 			name: "comment on a request", given: givenRequest(), want: []string{`"text":"why?"`}, unguarded: "a comment replaces nothing",
 			doors: []door{route("comment&text=why%3F", colleague), form("do=comment", colleague, map[string]string{"text": "why?"})},
 		},

@@ -71,16 +71,37 @@ test("a colleague comments on a line and approves, and the author publishes", as
       await accessible(bob);
       await withoutSidewaysScroll(bob);
       await pictures(bob, "request");
+
+      await alice.getByLabel("Comment", { exact: true }).fill("It allows 30");
+      await pictures(alice, "author");
+      await alice.getByRole("link", { name: "Edit request" }).click();
+      await expect(alice.locator(".cm-content")).toContainText("40");
+      await alice.locator(".cm-content").click();
+      await alice.keyboard.press("Control+a");
+      await alice.keyboard.insertText(content(8080, 30));
+      await pictures(alice, "edit");
+      await alice.getByRole("button", { name: "Review changes" }).click();
+      await alice.getByRole("button", { name: "Update request" }).click();
+      await expect(alice.locator("#request-comments")).toContainText(/It allows 30.*alice updated the request/s);
+      await bob.locator("#request-actions").getByRole("link", { name: "Show update" }).click();
+      await expect(bob.locator("#update")).toContainText("40 → 30");
+      await accessible(bob);
+      await pictures(bob, "update");
+
+      await bob.locator("#difference tr.add").hover();
+      await bob.locator("tr.add .comment-link").click();
+      await bob.locator(".line-comments").getByLabel("Comment").fill("Thanks");
       await bob.getByLabel("More actions").click();
       await bob.getByRole("button", { name: "Approve without publishing" }).click();
       await expect(bob.getByText("Approved by bob.")).toBeVisible();
+      await expect(bob.locator(".line-comments")).toContainText("Thanks");
     });
 
     await expect(alice.getByText("Approved by bob.")).toBeVisible(); // without a reload
     await pictures(alice, "approved");
     await alice.getByRole("button", { name: "Publish to Production No clients, now" }).click();
     await expect(alice.locator("#toasts")).toContainText("Published request 1.");
-    expect(await server.content(key)).toBe(content(8080, 40));
+    expect(await server.content(key)).toBe(content(8080, 30));
     await alice.getByRole("link", { name: "Show published change" }).click();
     await expect(alice.getByRole("link", { name: "Undo change" })).toBeVisible();
     await accessible(alice);

@@ -56,12 +56,12 @@ test("a request that conflicts is updated in the merge view", async ({ page }) =
   await expect(page.getByRole("heading", { level: 1 })).toContainText("Change stock.yml");
   await inspect(page, "request");
   await page.getByRole("link", { name: "Update request" }).click();
-  await expect(page.locator(".merge")).toContainText("You are updating request");
+  await expect(page.locator(".merge")).toContainText("You are editing request");
   await expect(page.locator(".cm-content")).toContainText("<<<<<<< mine");
   await page.locator(".cm-content").click();
   await page.keyboard.press("Control+a");
   await page.keyboard.insertText(content(4, 1));
-  await page.getByRole("button", { name: "Review and publish" }).click();
+  await page.getByRole("button", { name: "Review changes" }).click();
   await page.getByRole("button", { name: "Update request" }).click();
   await expect(page.locator("#toasts")).toContainText("Updated request");
   await expect(page.locator("#request-state")).toContainText("Open");
