@@ -1,5 +1,5 @@
 // Tests validation rules: an administrator defines them, and they are enforced when a user edits a configuration.
-import { accessible, expect, Server, testOn } from "./fixture.ts";
+import { accessible, configPath, expect, Server, testOn } from "./fixture.ts";
 
 const server = new Server();
 const test = testOn(server);
@@ -82,7 +82,7 @@ test("the editor completes keys and values, and an invalid content isn't publish
   await page.keyboard.type("800");
   await expect(page.locator("#problems")).toContainText("must be at most 65535");
   await page.getByRole("button", { name: "Review and publish" }).click();
-  await expect(page.getByRole("alert")).toContainText("This content breaks the validation rule shop.");
+  await expect(page.getByRole("alert")).toContainText(/This content breaks \d validation rules?: .*shop\./);
   expect((await server.api<{ content: string }>("GET", "/config?dataId=shop.yml")).content).toBe("server:\n  port: 80\n");
 
   await page.goto("/console/config/new");
@@ -94,4 +94,18 @@ test("the editor completes keys and values, and an invalid content isn't publish
   await expect(list).toContainText("server");
   await list.getByRole("option", { name: "server" }).click();
   await expect(editor).toHaveText('{"server": }');
+});
+
+test("a refused Publish to all stays on the configuration's page", async ({ page, watch }) => {
+  watch.allow(/400 for .*canary\/promote/, /status of 400/);
+  await server.publish("late.yml", "server:\n  port: 80\n");
+  const canary = new URLSearchParams({ dataId: "late.yml", group: "DEFAULT_GROUP", content: "server:\n  port: 80800\n" });
+  await fetch(`${server.url}/nacos/v1/cs/configs`, { method: "POST", headers: { betaIps: "10.0.0.1" }, body: canary });
+  await server.api("PUT", "/schemas/late", { namespaces: ["public"], dataId: "late.yml", schema, enforced: true });
+  await page.goto(configPath("late.yml"));
+  await page.locator("summary", { hasText: "Publish to all" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Publish to all" }).click();
+  await expect(page.locator("#refusal")).toContainText("late.yml breaks the validation rule late");
+  await expect(page).toHaveURL(/\/console\/config\?.*dataId=late.yml/);
+  await accessible(page);
 });

@@ -27,7 +27,7 @@ type Texts struct {
 	ValuesKept                                               string // data ID, keys
 	RestartNeeded                                            string // data ID, addresses, keys
 	InvalidContent                                           string // type
-	BreaksRule                                               string // names of the rules
+	BreaksRule                                               string // number of rules, their names
 	NameMissing, NameLong, NameChars                         string // NameLong: maximum length
 	DescLong, TagsMany, TagLong                              string // maximum length or number
 	ContentEmpty, ContentTooLarge                            string // ContentTooLarge: size, limit
@@ -108,7 +108,7 @@ var english = Texts{
 	RestartNeeded: "%s: restart the Java processes on %s to drop the old value of %s, or set a value",
 
 	InvalidContent: "This is not valid %s. Fix the errors below, or change the type to Text.",
-	BreaksRule:     "This content breaks the validation rule %s. Fix the errors below.",
+	BreaksRule:     "This content breaks %s validation rule{|s}: %s. Fix the errors below.",
 	NameMissing:    "Enter a name.", NameLong: "Must not exceed %s characters.", NameChars: "Only letters, digits and . : _ - are allowed.",
 	DescLong: "Must not exceed %s characters.", TagsMany: "Must not exceed %s tags.", TagLong: "A tag must not exceed %s characters.",
 	ContentEmpty: "The content must not be empty. Delete the configuration if you no longer need it.", ContentTooLarge: "The content is too large: %s, the limit is %s.",
@@ -181,7 +181,7 @@ var chinese = Texts{
 	RestartNeeded: "%s：请重启 %s 上的 Java 进程以清除 %s 的原值，或为其设置一个值",
 
 	InvalidContent: "这不是有效的 %s。请修正下面的错误，或将格式改为“文本”。",
-	BreaksRule:     "内容不符合校验规则 %s，请修正下面的错误。",
+	BreaksRule:     "内容不符合 %s 条校验规则：%s。请修正下面的错误。",
 	NameMissing:    "请输入名称。", NameLong: "最多 %s 个字符。", NameChars: "只能使用字母、数字和 . : _ -。",
 	DescLong: "最多 %s 个字符。", TagsMany: "最多 %s 个标签。", TagLong: "每个标签最多 %s 个字符。",
 	ContentEmpty: "内容不能为空。如不再需要，请删除该配置。", ContentTooLarge: "内容过大：%s，上限为 %s。",

@@ -1,6 +1,7 @@
 package console_test
 
 import (
+	"maps"
 	"strings"
 	"testing"
 
@@ -48,4 +49,19 @@ func TestRefusedPublishToAllStaysOnTheConfiguration(t *testing.T) {
 
 	s.post(promote, refused.form(promote, "formPage", "https://other.example/unknown")).is(400, "Request failed")
 	s.post(promote, refused.form(promote, "csrf", "forged"), s.from(at)...).is(403).hides("Stop canary")
+}
+
+func TestRefusedFormKeepsItsInput(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	typed := s.get(editRule).form(editRule, "name", "ports", "dataId", `"><b>`, "schema", "{\r\n}")
+	// The request is refused before it reaches its handler.
+	sent := maps.Clone(typed)
+	sent.Set("ns", "no name")
+	got := s.post(editRule, sent, s.from(editRule)...).is(400, "no name").form(editRule)
+	for _, name := range []string{"name", "dataId", "schema"} {
+		if got.Get(name) != typed.Get(name) {
+			t.Errorf("field %s after the refusal = %q, want %q", name, got.Get(name), typed.Get(name))
+		}
+	}
 }

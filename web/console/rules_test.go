@@ -85,5 +85,5 @@ func TestRuleFormNamesATakenNameAndAsksOnlyOnce(t *testing.T) {
 
 	edit := formValues(s.get("/console/config/edit?ns=public&group=g&dataId=a.yml"))
 	edit.Set("content", "port: 90900\n")
-	s.post(reviewPath, edit).is(400, "This content breaks the validation rule ports.")
+	s.post(reviewPath, edit).is(400, "This content breaks 1 validation rule: ports.")
 }

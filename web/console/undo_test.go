@@ -11,6 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/review"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
@@ -62,7 +63,7 @@ func TestUndoKeepsItsCommentInAConflict(t *testing.T) {
 	}
 }
 
-func TestUndoCanBeScheduled(t *testing.T) {
+func TestScheduledUndoKeepsLaterChangesOfOtherKeys(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)
 	s.namespace("prod", "prod")
@@ -81,11 +82,15 @@ func TestUndoCanBeScheduled(t *testing.T) {
 	schedule(2).is(200, "Undo the change of a.yaml", "Cancel schedule")
 	schedule(4).is(200, "Undo the change of a.yaml", "Another user must approve")
 	bob.post("/console/requests/request", fields("id", "2", "updates", "0", "do", "approve")).is(303)
+	s.publish("public", "g", "a.yaml", "level: debug\nworkers: 2\n", "carl")
+	other := ops.Change{PublishRequest: config.PublishRequest{Key: keys[1], Content: []byte("level: debug\nworkers: 2\n"), Keep: config.AllFields}}
+	s.Propose(t, "bob", ops.NewRequest{Changes: []ops.Change{other}})
+	s.post("/console/requests/request", fields("id", "3", "updates", "0", "do", "approve", "publish", "1")).is(303)
 
 	s.later(time.Hour)
 	for i, k := range keys {
 		await.True(t, "the schedule has ended", func() bool { return s.Requests().Get(uint64(i+1)).Status != review.Scheduled })
-		if got, want := s.content(k), "level: info\nworkers: 1\n"; got != want {
+		if got, want := s.content(k), "level: info\nworkers: 2\n"; got != want {
 			t.Errorf("content of %s after the due time = %q, want %q", k, got, want)
 		}
 	}

@@ -198,6 +198,19 @@ func TestReleaseRespectsPermissionsAndApprovalOfEachTarget(t *testing.T) {
 	p.expectOpen(testToProd, "")
 }
 
+func TestTitleOfARequestCoversAllItsFiles(t *testing.T) {
+	t.Parallel()
+	p := newPipeline(t, "prod")
+	p.must(p.Requests.SetPolicy(t.Context(), p.admin, "prod", true))
+	p.publish("test", "a.yaml", "x: 5\nz: 1\n")
+	p.publish("test", "new.yaml", "n: 1\n")
+	request, err := p.Requests.Get(p.admin, p.promote(toProd()).Request)
+	p.must(err)
+	if want := "Promoted: 2 configurations, 1 of them new"; request.Title != want {
+		t.Errorf("title = %q, want %q", request.Title, want)
+	}
+}
+
 func TestRequestedHasOnlyTheValuesOfTheRequest(t *testing.T) {
 	t.Parallel()
 	p := newPipeline(t, "prod")

@@ -152,7 +152,7 @@ func (v *view) validate(wk *form) (m formErrors, ok bool) {
 			broken, rules := textview.RuleProblems(v.Request, wk.key, wk.Type, wk.Get(config.FieldSchema), wk.content)
 			m.problems = append(m.problems, broken...)
 			if textview.HasErrors(broken) {
-				m.problem = i18n.Fill(w.BreaksRule, strings.Join(rules, ", "))
+				m.problem = i18n.Fill(w.BreaksRule, v.Count(len(rules)), strings.Join(rules, ", "))
 			}
 		}
 	}
