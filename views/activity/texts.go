@@ -79,7 +79,7 @@ var english = Texts{
 	Around: "Around %s", Since: "Since %s",
 	From: "From", To: "To", Now: "Now", Apply: "Show time range",
 	Export: "Export CSV", ExportHint: "All changes of configurations that match the filter and the time range.",
-	OnlyChanges:  "The export lists only changes of configurations. Select all kinds, or changes.",
+	OnlyChanges:  "The export lists only changes of configurations. Select All events or Changes.",
 	ExportFailed: "This file is incomplete, and lacks older changes: %s",
 	ExportStarts: "Changes before %s may be missing, because they are older than the history's retention.",
 	BadTime:      "“%s” is not a time. Enter a time such as 14:05 or 2026-12-27 14:05.", BadPeriod: "The start must be before the end.",

@@ -1,7 +1,6 @@
 package console_test
 
 import (
-	"maps"
 	"strings"
 	"testing"
 
@@ -41,27 +40,18 @@ func TestRefusedPublishToAllStaysOnTheConfiguration(t *testing.T) {
 	rule := ruleForm("*.yml")
 	rule.Set("anyway", s.post(editRule, rule).hiddenValue("anyway"))
 	s.post(editRule, rule).is(303)
+	s.saveSettings("public", "approval", "1")
 
 	at := page.ConfigURL(k, page.TabContent)
-	refused := s.post(promote, s.get(at).form(promote), s.from(at)...).is(400, "breaks the validation rule ports", "Stop canary")
+	const reason = `outage "><b>`
+	typed := s.get(at).form(promote, page.FieldReason, reason)
+	refused := s.post(promote, typed, s.from(at)...).is(400, "breaks the validation rule ports", "Stop canary")
+	if got := refused.form(promote).Get(page.FieldReason); got != reason {
+		t.Errorf("reason after the refusal = %q, want %q", got, reason)
+	}
 	// Without scripts, the browser's address is now that of the action.
 	s.post(promote, refused.form(promote), s.from(promote)...).is(400, "breaks the validation rule ports", "Stop canary")
 
 	s.post(promote, refused.form(promote, "formPage", "https://other.example/unknown")).is(400, "Request failed")
 	s.post(promote, refused.form(promote, "csrf", "forged"), s.from(at)...).is(403).hides("Stop canary")
-}
-
-func TestRefusedFormKeepsItsInput(t *testing.T) {
-	t.Parallel()
-	s := signedIn(t)
-	typed := s.get(editRule).form(editRule, "name", "ports", "dataId", `"><b>`, "schema", "{\r\n}")
-	// The request is refused before it reaches its handler.
-	sent := maps.Clone(typed)
-	sent.Set("ns", "no name")
-	got := s.post(editRule, sent, s.from(editRule)...).is(400, "no name").form(editRule)
-	for _, name := range []string{"name", "dataId", "schema"} {
-		if got.Get(name) != typed.Get(name) {
-			t.Errorf("field %s after the refusal = %q, want %q", name, got.Get(name), typed.Get(name))
-		}
-	}
 }
