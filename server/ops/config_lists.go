@@ -133,6 +133,9 @@ func (o Configs) SearchText(ctx context.Context, c Caller, text, namespace strin
 	if q.Listener != "" {
 		q.HasListener, missing = Clients(o).Listened(ctx, c, q.Listener == search.ListenerBehind)
 	}
+	gap := o.SelectByReads(ctx, c, &q)
+	c.warnOfGap(gap)
+	missing = clusterquery.JoinMissing(missing, gap.Missing)
 	unsearched, err := o.Unsearched(ctx, c, q)
 	if err != nil {
 		return Found{}, nil, err

@@ -25,7 +25,7 @@ type Texts struct {
 	HelpTitle, HelpWords, HelpStar, HelpQuotes, HelpNot     string
 	HelpGroup, HelpNamespace, HelpType, HelpTag             string
 	HelpApp, HelpOwner, HelpBy, HelpKey, HelpValue, HelpAge string
-	HelpListener                                            string
+	HelpListener, HelpRead                                  string
 
 	EmptyTitle, EmptyText, EmptyConnect string // EmptyTitle: namespace
 	EmptyImport, EmptyReadable          string
@@ -86,6 +86,7 @@ var english = Texts{
 	HelpGroup: "Part of the group name", HelpNamespace: "Namespace name or ID", HelpType: "Format: yaml, json, properties, toml, xml, html, text", HelpTag: "Tag",
 	HelpApp: "Part of the application name", HelpOwner: "Part of the owning team's name", HelpBy: "Last modified by", HelpKey: "Whole parts of a key path", HelpValue: "Part of a value; combined with key:, both must match the same line",
 	HelpAge: "Modified in the last 7 days; use > for earlier; units m, h, d, w", HelpListener: "Clients: none, any, or behind (one has not received the last change)",
+	HelpRead: "Not read by any application in the last 30 days",
 
 	EmptyTitle: "No configurations in %s", EmptyText: "Create a configuration here, or publish one with the API:",
 	EmptyConnect: "Connect application", EmptyImport: "Import ZIP",
@@ -143,6 +144,7 @@ var chinese = Texts{
 	HelpGroup: "Group，模糊匹配", HelpNamespace: "命名空间的名称或 ID", HelpType: "格式：yaml、json、properties、toml、xml、html、text", HelpTag: "标签",
 	HelpApp: "归属应用，模糊匹配", HelpOwner: "负责团队，模糊匹配", HelpBy: "最后修改人", HelpKey: "键路径中完整的一段或几段", HelpValue: "值，模糊匹配；与 key: 同用时须在同一行",
 	HelpAge: "最近 7 天内修改；用 > 表示更早；单位 m、h、d、w（分、时、天、周）", HelpListener: "客户端：none（无）、any（有）、behind（至少一个未收到）",
+	HelpRead: "最近 30 天内没有被任何应用读取",
 
 	EmptyTitle: "%s 中没有配置", EmptyText: "在此新建配置，或通过 API 发布：",
 	EmptyConnect: "接入应用", EmptyImport: "导入 ZIP",

@@ -15,6 +15,8 @@ type ReaderTexts struct {
 	NotReadSince                                              string // date
 	ReadBeforeDeletion                                        string // data ID, names
 	WaitsForRestart, TooManyReads                             string
+	NotAllRecorded                                            string
+	RecordedSince                                             string // date
 	ReadAtStartup, LastRead                                   string // time
 	// DayLayout and DateLayout are layouts of package time, for a day of this year and of another one.
 	DayLayout, DateLayout string
@@ -38,6 +40,8 @@ var readerTexts = i18n.Add(&ReaderTexts{
 	ReadBeforeDeletion: "%s was read in the last 30 days by %s, which may fail to start without it.",
 	WaitsForRestart:    "Waits for a restart",
 	TooManyReads:       "This namespace has more reads than Nacre records, so an application may be using this configuration.",
+	NotAllRecorded:     "Not all reads are recorded, so configurations that may have been read are left out.",
+	RecordedSince:      "All reads are recorded only since %s, so configurations that may have been read are left out.",
 	ReadAtStartup:      "Read at startup · %s",
 	LastRead:           "Last read %s",
 	DayLayout:          "2 January", DateLayout: "2 January 2006", FullStop: ".",
@@ -57,6 +61,8 @@ var readerTexts = i18n.Add(&ReaderTexts{
 	ReadBeforeDeletion: "%s 在最近 30 天内被 %s 读取过，删除后这些应用可能无法启动。",
 	WaitsForRestart:    "等待重启",
 	TooManyReads:       "此命名空间的读取超出了 Nacre 的记录上限，因此可能有应用正在使用此配置。",
+	NotAllRecorded:     "读取记录不完整，因此未列出可能被读取过的配置。",
+	RecordedSince:      "完整的读取记录始于 %s，因此未列出可能被读取过的配置。",
 	ReadAtStartup:      "启动时读取 · %s",
 	LastRead:           "最近读取于%s",
 	DayLayout:          "1 月 2 日", DateLayout: "2006 年 1 月 2 日", FullStop: "。",

@@ -65,11 +65,13 @@ func TestFileKnowsItsReaders(t *testing.T) {
 	s.get(filePage("", "shared.yml")).is(200, atStartup).hides(atRestart)
 
 	s.storeReads()
+	s.get("/console/configs?q=read:>30d").is(200, "All reads are recorded only since").hides("idle.yml")
 	s.later(40 * 24 * time.Hour)
 	s.login()
 	s.get(filePage("", "shared.yml")).is(200, atStartup)
 	s.get(filePage("", "job.yml")).is(200, "No clients", "Last read 40 days ago by report")
 	s.get(filePage("", "idle.yml")).is(200, "No clients", "Not read since ")
+	s.get("/console/configs?q=read:>30d").is(200, "2 of 3", "idle.yml", "job.yml").hides("recorded only")
 	s.storeReads()
 	if err := s.Stop(); err != nil {
 		t.Fatal(err)
@@ -83,7 +85,8 @@ func TestFileKnowsItsReaders(t *testing.T) {
 
 func TestReadersOfAllNodes(t *testing.T) {
 	t.Parallel()
-	_, sites := nodes(t)
+	now := &testClock{}
+	_, sites := nodes(t, servertest.OnClock(now))
 	s := sites[0]
 	s.publish("public", "g", "idle.yml", "a: 1\n", "")
 	s.publish("public", "g", "shared.yml", "a: 1\n", "")
@@ -94,11 +97,14 @@ func TestReadersOfAllNodes(t *testing.T) {
 	sites[2].storeReads()
 	s.shows(filePage("", "shared.yml"), "by billing, orders.")
 	s.shows(filePage("", "idle.yml"), "Not read since")
+	now.by.Add(int64(2 * time.Minute))
+	s.get("/console/configs?q=read:>1m").is(200, "1 of 2", "idle.yml")
 	if err := sites[2].Stop(); err != nil {
 		t.Fatal(err)
 	}
 	s.get(filePage("", "shared.yml")).is(200, "by billing, orders.")
 	s.get(filePage("", "idle.yml")).is(200).hides("Not read since")
+	s.get("/console/configs?q=read:>1m").is(200, "did not respond").hides("idle.yml")
 }
 
 func TestApplicationShowsItsKeys(t *testing.T) {

@@ -84,7 +84,7 @@ func configOperations(a *api) []endpoint {
 		jsonEndpoint(openapi.Operation{
 			ID: "searchConfigs", Method: http.MethodGet, Path: "/search", Summary: "Search configurations, sorted by namespace, group and data ID.",
 			Text: "Searches names, descriptions, contents (including canaries) and key paths such as spring.redis.host, ignoring case. " +
-				"Operators: group: ns: type: tag: app: owner: by: key: value: changed:<7d and listener:none, any or behind. A minus excludes a term, quotation marks group words. " +
+				"Operators: group: ns: type: tag: app: owner: by: key: value: changed:<7d read:>30d and listener:none, any or behind. A minus excludes a term, quotation marks group words. " +
 				"An unquoted word with a star, such as order-*, also matches whole data IDs. Published changes are found immediately.",
 			Faults: []int{http.StatusTooManyRequests, http.StatusServiceUnavailable}, Example: exampleSearch,
 		}, a.search),

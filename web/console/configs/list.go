@@ -71,6 +71,8 @@ type view struct {
 	omitted int
 	// missing lists the nodes whose listeners are missing from the last search.
 	missing []clusterquery.MissingNode
+	// readGap is set by a search with read:.
+	readGap ops.ReadGap
 }
 
 func newView(r *page.Request) *view { return &view{Request: r} }
@@ -136,7 +138,7 @@ func (v *view) list() error {
 	for i := range outcomes {
 		v.missing = clusterquery.JoinMissing(v.missing, outcomes[i].Missing)
 	}
-	m.MissingNodes = v.AbsentNodes(v.missing)
+	m.MissingNodes = cmp.Or(v.AbsentNodes(v.missing), configview.DescribeGap(v.Request, v.readGap))
 	if f.String() == "" {
 		m.Troubles = v.troubles(keys, outcomes)
 	}
@@ -288,6 +290,8 @@ func (v *view) query(f filter) (search.Query, error) {
 	if q.Listener != "" {
 		q.HasListener, v.missing = v.Ops.Clients.Listened(v.Ctx.UserContext(), v.Caller(), q.Listener == search.ListenerBehind)
 	}
+	v.readGap = v.Ops.Configs.SelectByReads(v.Ctx.UserContext(), v.Caller(), &q)
+	v.missing = clusterquery.JoinMissing(v.missing, v.readGap.Missing)
 	return q, nil
 }
 
@@ -491,6 +495,7 @@ func (v *view) searchHelp(all bool) (list []configs.Example) {
 		{"owner:payments", w.HelpOwner},
 		{"by:" + page.QuoteSearch(v.User.Name), w.HelpBy}, {"key:redis.host", w.HelpKey},
 		{"key:timeout value:30", w.HelpValue}, {"changed:<7d", w.HelpAge}, {"listener:none", w.HelpListener},
+		{"read:>30d", w.HelpRead},
 	} {
 		list = append(list, configs.Example{Search: e[0], Text: e[1], Href: page.ListURL(v.Namespace, e[0], all || strings.HasPrefix(e[0], "ns:"))})
 	}

@@ -94,7 +94,8 @@ func newMatcher(q Query) *matcher {
 		}
 	}
 	m.attributes = m.attributes || q.Only != nil || q.ChangedAfterMs != 0 || q.ChangedBeforeMs != 0
-	m.all = !m.attributes && len(m.words)+len(m.not) == 0 && m.pair == nil && q.Listener == ""
+	asksForClients := q.Listener != "" || q.AsksForReads()
+	m.all = !m.attributes && len(m.words)+len(m.not) == 0 && m.pair == nil && !asksForClients
 	return m
 }
 
@@ -260,6 +261,9 @@ func (w *word) mayBeShown(k config.Key, it *config.Item) bool {
 }
 
 func (m *matcher) fitListeners(k config.Key) bool {
+	if m.q.AsksForReads() && (m.q.FitsReads == nil || !m.q.FitsReads(k)) {
+		return false
+	}
 	return m.q.Listener == "" || m.q.HasListener(k) == (m.q.Listener != ListenerNone)
 }
 

@@ -52,6 +52,10 @@ type Query struct {
 	// ChangedAfterMs and ChangedBeforeMs limit the time of the last change, including canaries. 0 means no
 	// limit.
 	ChangedAfterMs, ChangedBeforeMs int64
+	// ReadAfterMs and ReadBeforeMs limit the time of the last read. 0 means no limit.
+	ReadAfterMs, ReadBeforeMs int64
+	// FitsReads reports whether a configuration is within these limits. The caller must set it if there are any. It must not block.
+	FitsReads func(config.Key) bool
 	// Listener is one of the constants below, or "" to ignore listeners.
 	Listener string
 	// HasListener reports whether a configuration has a listener or, for ListenerBehind, one that is out of
@@ -173,7 +177,7 @@ type term struct {
 
 // operators are the names that are valid before a colon.
 var operators = func() []string {
-	list := []string{"group", "ns", "type", "tag", "by", "key", "value", "changed", "listener"}
+	list := []string{"group", "ns", "type", "tag", "by", "key", "value", "changed", "read", "listener"}
 	for _, f := range config.AttributeFields {
 		if f.Operator != "" {
 			list = append(list, f.Operator)
@@ -271,6 +275,8 @@ func example(name string) string {
 	switch name {
 	case "changed":
 		return "changed:<7d"
+	case "read":
+		return "read:>30d"
 	case "type":
 		return "type:yaml"
 	case "key":
@@ -326,8 +332,10 @@ func (q *Query) add(t term, nowMs int64, own map[string]*string) error {
 			return fault.New(fault.Invalid, "invalid listener:%s, must be listener:none, listener:any or listener:behind", t.value)
 		}
 		return nil
+	case "read":
+		return setPeriod(&q.ReadAfterMs, &q.ReadBeforeMs, t, nowMs)
 	}
-	return q.addChanged(t.value, nowMs)
+	return setPeriod(&q.ChangedAfterMs, &q.ChangedBeforeMs, t, nowMs)
 }
 
 func setOnce(held *string, t term) error {
@@ -338,20 +346,25 @@ func setOnce(held *string, t term) error {
 	return nil
 }
 
-// addChanged parses <7d (within the last seven days) or >7d (earlier than that).
-func (q *Query) addChanged(value string, nowMs int64) error {
+// setPeriod parses <7d (within the last seven days) or >7d (earlier than that).
+func setPeriod(afterMs, beforeMs *int64, t term, nowMs int64) error {
+	value := t.value
 	longer := strings.HasPrefix(value, ">")
 	d, ok := clock.ParseDuration(strings.TrimLeft(value, "<>"))
 	if !ok || d == 0 || len(value)-len(strings.TrimLeft(value, "<>")) > 1 {
-		return fault.New(fault.Invalid, "invalid changed:%s, must be like changed:<7d (within seven days) or changed:>12h (earlier than 12 hours ago), with m, h, d or w", value)
+		const invalid = "invalid %[1]s:%[2]s, must be like %[1]s:<7d (within seven days) or %[1]s:>12h (earlier than 12 hours ago), with m, h, d or w"
+		return fault.New(fault.Invalid, invalid, t.name, value)
 	}
 	if longer {
-		q.ChangedBeforeMs = nowMs - d.Milliseconds()
+		*beforeMs = nowMs - d.Milliseconds()
 	} else {
-		q.ChangedAfterMs = nowMs - d.Milliseconds()
+		*afterMs = nowMs - d.Milliseconds()
 	}
 	return nil
 }
+
+// AsksForReads reports whether the query has the operator read:.
+func (q *Query) AsksForReads() bool { return q.ReadAfterMs != 0 || q.ReadBeforeMs != 0 }
 
 // Mask makes q search each configuration as `shown` returns it.
 func Mask(q *Query, shown func(config.Key, *config.Item) *config.Item) { q.shown = shown }

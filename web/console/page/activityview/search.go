@@ -62,7 +62,7 @@ func (b builder) parseSearch(text string, q *ops.ActivityQuery) (*rowSearch, err
 	if err != nil {
 		return nil, err
 	}
-	if terms.Listener != "" {
+	if terms.Listener != "" || terms.AsksForReads() {
 		return nil, fault.New(fault.Invalid, "%s", b.w.NoListener)
 	}
 	terms.NameNamespaces(func(name string) []string { return b.Ops.Namespaces.Named(b.Caller(), name) })

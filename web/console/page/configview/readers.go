@@ -107,7 +107,7 @@ func ReadSentences(r *page.Request, all ops.Readers, hasSubscribers bool) (sente
 	case all.IsPartial:
 		sentences = append(sentences, w.TooManyReads)
 	case all.WatchedMs != 0:
-		add(i18n.Fill(w.NotReadSince, Date(r, all.WatchedMs)))
+		add(i18n.Fill(w.NotReadSince, date(r, all.WatchedMs)))
 	}
 	if lacking := Lacking(readersWhere(all.Unsubscribed(), isRunning)); len(lacking) > 0 {
 		add(GetsLater(r, lacking))
@@ -132,8 +132,20 @@ func daysAgo(r *page.Request, days int) string {
 	return r.Words.Time.Ago(time.Duration(days) * 24 * time.Hour)
 }
 
-// Date returns the viewer's date at a time, such as "3 January".
-func Date(r *page.Request, ms int64) string {
+// DescribeGap says why a search for unread files leaves out some. It is "" if the record of reads is long enough.
+func DescribeGap(r *page.Request, gap ops.ReadGap) string {
+	switch w := outcome.ReaderTextsIn(r.Words); {
+	case !gap.IsShort:
+		return ""
+	case gap.WatchedMs == 0:
+		return w.NotAllRecorded
+	default:
+		return i18n.Fill(w.RecordedSince, date(r, gap.WatchedMs))
+	}
+}
+
+// date returns the viewer's date at a time, such as "3 January".
+func date(r *page.Request, ms int64) string {
 	w, at := outcome.ReaderTextsIn(r.Words), r.Local(ms)
 	if at.Year() == r.Local(r.Now.UnixMilli()).Year() {
 		return at.Format(w.DayLayout)
