@@ -219,7 +219,7 @@ func TestSituationsEndAlikeInConsoleAPIAndCLI(t *testing.T) {
 		{"put 00, apply 20 21 slowly", "restore", "00 11", ""},
 		{"apply 21 21 slowly", "publish", "13/23 11/21", "merged into the rollout"},
 		{"put 12 slowly", "publish", "13/12 11", "2 clients (127.0.1."},
-		{"put 21 --request --user nacos", "publish", "13 11", "request 1 by nacos becomes stale"},
+		{"put 12 --request --user nacos", "publish", "13 11", "request 1 by nacos becomes stale"},
 	} {
 		for j, way := range slices.Sorted(maps.Keys(jobs[c.job])) {
 			if trials.LeavesOut(i + j) {
