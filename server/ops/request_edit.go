@@ -262,7 +262,8 @@ func (o Requests) checkContinuation(c Caller, closed *review.Request, n *Continu
 	// Only an editor has compared a change with today's file.
 	isAllEdited := n.Edited != nil && len(closed.Items) == 1
 	if n.PublishMs == 0 && !o.NeedsApprovalAgain(closed) && !isAllEdited {
-		return fault.New(fault.Invalid, "a schedule of several configurations, or of a deletion, needs a new time").WithCode(review.CodeTime)
+		const refusal = "a schedule of several configurations, or of a deletion, needs a new time"
+		return fault.New(fault.Invalid, refusal).WithCode(review.CodeTime)
 	}
 	if err := checkTitle(n.Title); err != nil {
 		return err
@@ -295,7 +296,8 @@ func (o Requests) continuedItems(ctx context.Context, c Caller, r *review.Reques
 func (o Requests) repeatedContinuation(ctx context.Context, c Caller, next, r *review.Request) (Opened, error) {
 	isSame := slices.Equal(next.Items, r.Items) && (r.PublishMs == 0 || r.PublishMs == next.PublishMs)
 	if !isSame || next.Author != c.Name() || !c.mayAll(auth.Read, next) {
-		return Opened{}, fault.New(fault.Conflict, "request %d already continues request %d", next.ID, r.Follows).WithCode(review.CodeState)
+		const refusal = "request %d already continues request %d"
+		return Opened{}, fault.New(fault.Conflict, refusal, next.ID, r.Follows).WithCode(review.CodeState)
 	}
 	return o.existing(ctx, c, next, &NewRequest{Title: r.Title}), nil
 }

@@ -105,7 +105,8 @@ func (o Requests) successors(r *review.Request) []*review.Request {
 	if !r.Status.IsClosed() || r.Status == review.Published {
 		return nil
 	}
-	return slices.DeleteFunc(o.d.Requests.All(), func(next *review.Request) bool { return next.Follows != r.ID || o.predecessor(next) == nil })
+	isOther := func(next *review.Request) bool { return next.Follows != r.ID || o.predecessor(next) == nil }
+	return slices.DeleteFunc(o.d.Requests.All(), isOther)
 }
 
 // liveSuccessor returns the request that continues r and that waits or is published, nil for none.

@@ -33,7 +33,7 @@ type Model struct {
 	OtherDraft uint64
 	// Resumes means that the user returns to a hidden draft, so the script restores what it has kept, as after a reload.
 	Resumes bool
-	// DiscardURL is the target of the form that discards the draft, "" if there can be none. DiscardFields contains the form's hidden fields.
+	// DiscardURL is the target of the form that discards the draft, "" if there can be none. DiscardFields has its hidden fields.
 	DiscardURL    string
 	DiscardFields [][2]string
 	// SecretsNotice explains the placeholders for secrets, "" if there are none. Reveal is the form that replaces

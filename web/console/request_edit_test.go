@@ -64,7 +64,8 @@ func TestAuthorEditsARequestInPlace(t *testing.T) {
 	k, at := inShop("jobs.yml"), page.RequestURL(1)
 	own := page.PathEdit + page.KeyQuery(k)
 	alice.submit(own, reviewPath, "content", "my: draft\n").is(200)
-	s.Propose(t, "alice", ops.NewRequest{Title: "More load", Changes: []ops.Change{yamlChange("jobs.yml", "workers: 64\nretries: 5\nidle: 1\n")}})
+	more := yamlChange("jobs.yml", "workers: 64\nretries: 5\nidle: 1\n")
+	s.Propose(t, "alice", ops.NewRequest{Title: "More load", Changes: []ops.Change{more}})
 
 	alice.get(page.ConfigURL(k, page.TabContent)).is(200, "Request 1 by alice waits for approval", "Edit request")
 	bob.get(own).is(200, "Request 1 by alice waits for approval").hides("Edit request")
@@ -81,7 +82,8 @@ func TestAuthorEditsARequestInPlace(t *testing.T) {
 
 	otherTab := alice.post(reviewPath, alice.openRequested(1, "jobs.yml", "retries: 5", "retries: 6")).form(publishPath)
 	unseen := bob.get(at).form(requestPath, "do", "reject", "text", "Too many")
-	update := alice.post(reviewPath, alice.openRequested(1, "jobs.yml", "64", "8")).is(200, "Update request Needs a new approval").form(publishPath)
+	edited := alice.openRequested(1, "jobs.yml", "64", "8")
+	update := alice.post(reviewPath, edited).is(200, "Update request Needs a new approval").form(publishPath)
 	for range 2 {
 		alice.post(publishPath, update).to(at)
 	}
@@ -92,7 +94,8 @@ func TestAuthorEditsARequestInPlace(t *testing.T) {
 	bob.post(requestPath, unseen).is(409, "Changes in the update", "Too many")
 	bob.get(at).is(200, "Updated since your last review. Show update", "alice updated the request", "Rather 8")
 	shown := text(bob.get(at + "&since=0").is(200).body)
-	if since, _, _ := strings.Cut(shown, "The whole request follows"); !strings.Contains(since, "workers 64 → 8") || strings.Contains(since, "idle 1") {
+	since, _, _ := strings.Cut(shown, "The whole request follows")
+	if !strings.Contains(since, "workers 64 → 8") || strings.Contains(since, "idle 1") {
 		t.Errorf("the update is shown as %q, want only workers 64 → 8", since)
 	}
 	bob.act(1, "publish", "1").to(at)
@@ -103,8 +106,9 @@ func TestAuthorEditsARequestInPlace(t *testing.T) {
 func TestEditedRequestKeepsItsSecrets(t *testing.T) {
 	t.Parallel()
 	const (
-		before    = "port: 1\npassword: Birch4711\ntoken: Cedar1234\nusers:\n- name: a\n  password: Alder1\n- name: b\n  password: Beech2\n"
-		requested = "port: 2\npassword: Maple0815\ntoken: Cedar1234\nusers:\n- name: a\n  password: Alder1\n- name: b\n  password: Larch3\nsecret: Pine5\n"
+		same      = "token: Cedar1234\nusers:\n- name: a\n  password: Alder1\n- name: b\n"
+		before    = "port: 1\npassword: Birch4711\n" + same + "  password: Beech2\n"
+		requested = "port: 2\npassword: Maple0815\n" + same + "  password: Larch3\nsecret: Pine5\n"
 	)
 	for _, permissions := range []string{"vw", "rw"} {
 		t.Run(permissions, func(t *testing.T) {
@@ -166,7 +170,9 @@ func TestClosedRequestIsEditedAsANewOne(t *testing.T) {
 	t.Parallel()
 	s, alice, bob := conversation(t, "rw")
 	s.publish("prod", "shop", "a.yml", "a: 1\nb: 1\n", "")
-	changes := []ops.Change{yamlChange("new.yml", "n: 64\n"), yamlChange("a.yml", "a: 2\nb: 1\n"), ops.Removal(inShop("app.yml"), "", config.Note{})}
+	changes := []ops.Change{
+		yamlChange("new.yml", "n: 64\n"), yamlChange("a.yml", "a: 2\nb: 1\n"), ops.Removal(inShop("app.yml"), "", config.Note{}),
+	}
 	s.Propose(t, "alice", ops.NewRequest{Title: "More load", Changes: changes})
 	editing := alice.post(reviewPath, alice.openRequested(1, "new.yml", "64", "7")).form(publishPath)
 	bob.act(1, "do", "reject", "text", "Make it 6").to(page.RequestURL(1))
@@ -199,7 +205,8 @@ func TestDroppedScheduleNeedsAttention(t *testing.T) {
 	clock := at.UTC().Format("15:04") + " UTC"
 	for _, name := range []string{"a.yml", "b.yml"} {
 		s.publish("prod", "shop", name, "price: 10\n", "")
-		s.Propose(t, "alice", ops.NewRequest{Direct: true, PublishMs: at.UnixMilli(), Changes: []ops.Change{yamlChange(name, "price: 5\n")}})
+		sale := []ops.Change{yamlChange(name, "price: 5\n")}
+		s.Propose(t, "alice", ops.NewRequest{Direct: true, PublishMs: at.UnixMilli(), Changes: sale})
 	}
 	alice.confirm(alice.openRequested(1, "a.yml", "5", "6"), "Keeps its time").to(page.RequestURL(1))
 	viewer.get("/console/requests").is(200, "Scheduled · ", clock)
@@ -230,8 +237,10 @@ func TestRefusalKeepsWhatWasTypedOnARequest(t *testing.T) {
 	t.Parallel()
 	s, alice, _ := conversation(t, "vw")
 	s.Propose(t, "alice", ops.NewRequest{Changes: []ops.Change{yamlChange("db.yml", "password: Maple0815\n")}})
-	alice.act(1, "do", "reveal", "text", "General", "comment-1-new-1", "At a line").is(403, "db.yml will be created", "General", "At a line")
-	alice.act(1, "do", "approve", "text", "General", "comment-1-new-1", "At a line").is(403, "db.yml will be created", "General", "At a line")
+	for _, do := range []string{"reveal", "approve"} {
+		refused := alice.act(1, "do", do, "text", "General", "comment-1-new-1", "At a line")
+		refused.is(403, "db.yml will be created", "General", "At a line")
+	}
 	alice.act(1, "do", "unheard-of", "text", "General").is(400, "db.yml will be created", "General")
 	if got := s.Requests().Get(1).Comments; len(got) != 1 || got[0].Line != 1 {
 		t.Errorf("saved comments = %+v, want only the one at line 1", got)

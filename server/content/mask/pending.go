@@ -37,7 +37,7 @@ func (r *Rules) resolveWithPending(e Edit) ([]byte, []Refusal, error) {
 	}
 	for i, x := range refusals {
 		at := nthIndex(e.Text, Changed, bytes.Count(second.Text[:x.From], []byte(Placeholder)))
-		refusals[i] = Refusal{From: at, To: at + len(Changed), Reason: "stands for a hidden value that the request doesn't have in this place"}
+		refusals[i] = Refusal{From: at, To: at + len(Changed), Reason: "stands for a hidden value that the request lacks in this place"}
 	}
 	return text, refusals, nil
 }

@@ -243,7 +243,8 @@ func (v *view) submitRequest(wk *form, h *published, warnings []format.Problem, 
 func (v *view) writeRequest(e *editedRequest, ch *ops.Change, p *decision) error {
 	ctx, w := v.Ctx.UserContext(), requests.TextsIn(v.Words)
 	if e.isClosed {
-		opened, err := v.Ops.Requests.Continue(ctx, v.Caller(), ops.Continuation{ID: e.id, Title: p.Comment, PublishMs: p.PublishMs, Edited: ch})
+		next := ops.Continuation{ID: e.id, Title: p.Comment, PublishMs: p.PublishMs, Edited: ch}
+		opened, err := v.Ops.Requests.Continue(ctx, v.Caller(), next)
 		if err != nil {
 			return err
 		}

@@ -150,7 +150,8 @@ func (v *view) openAgain(r *review.Request, a review.Action) error {
 	if err := v.comment(r, review.Action{Text: a.Text}); err != nil {
 		return err
 	}
-	opened, err := v.Ops.Requests.Continue(v.Ctx.UserContext(), v.Caller(), ops.Continuation{ID: r.ID, Title: r.Title, PublishMs: a.PublishMs})
+	next := ops.Continuation{ID: r.ID, Title: r.Title, PublishMs: a.PublishMs}
+	opened, err := v.Ops.Requests.Continue(v.Ctx.UserContext(), v.Caller(), next)
 	if err != nil {
 		return err
 	}

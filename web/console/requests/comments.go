@@ -88,7 +88,8 @@ func (s *shown) addThread() {
 	}
 	for _, step := range r.Steps {
 		addComments(step.Comment - 1)
-		event := views.Entry{Comment: s.commentOf(review.Comment{User: step.User, AtMs: step.AtMs, Text: texts[step.Action]}), IsEvent: true}
+		done := review.Comment{User: step.User, AtMs: step.AtMs, Text: texts[step.Action]}
+		event := views.Entry{Comment: s.commentOf(done), IsEvent: true}
 		if step.Action == review.ActUpdate {
 			event.Link = components.Tab{Text: s.w.ShowUpdate, Href: sinceURL(r, updates)}
 			updates++
