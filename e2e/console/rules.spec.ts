@@ -98,10 +98,11 @@ test("the editor completes keys and values, and an invalid content isn't publish
 
 test("a refused Publish to all stays on the configuration's page", async ({ page, watch }) => {
   watch.allow(/400 for .*canary\/promote/, /status of 400/);
-  await server.publish("late.yml", "server:\n  port: 80\n");
-  const canary = new URLSearchParams({ dataId: "late.yml", group: "DEFAULT_GROUP", content: "server:\n  port: 80800\n" });
+  await server.publish("late.yml", "workers: 4\n");
+  const canary = new URLSearchParams({ dataId: "late.yml", group: "DEFAULT_GROUP", content: "workers: 400\n" });
   await fetch(`${server.url}/nacos/v1/cs/configs`, { method: "POST", headers: { betaIps: "10.0.0.1" }, body: canary });
-  await server.api("PUT", "/schemas/late", { namespaces: ["public"], dataId: "late.yml", schema, enforced: true });
+  const limit = JSON.stringify({ properties: { workers: { maximum: 64 } } });
+  await server.api("PUT", "/schemas/late", { namespaces: ["public"], dataId: "late.yml", schema: limit, enforced: true });
   await page.goto(configPath("late.yml"));
   await page.locator("summary", { hasText: "Publish to all" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Publish to all" }).click();
