@@ -36,6 +36,14 @@ func TestSearches(t *testing.T) {
 		{Name: "what is wrong is said", Method: "GET", Path: at + "?q=grup:x", Status: 400, Has: []string{"did you mean group:?"}},
 		{Name: "a variant", Method: "PUT", Path: "/nacre/v1/config?namespace=dev&group=g&dataId=only", Body: `{"content":"fresh","gray":{"ips":"10.0.0.1"}}`, Published: []string{"+dev/g/only#beta"}},
 		{Name: "is found at once, though nothing else is published", Method: "GET", Path: at + "?q=fresh", Has: []string{`"total":1,`, `"published":false,"variants":1,"size":0`, `"variant":"beta"`, `"namespace":"dev","group":"g","dataId":"only"`}},
+		{
+			Name: "a file has a host three times", Method: "PUT", Path: "/nacre/v1/config?namespace=dev&group=g&dataId=db.yaml",
+			Body: `{"content":"a: db1\n# db1\nb: [db1]\n"}`, Published: []string{"+dev/g/db.yaml"},
+		},
+		{
+			Name: "and each is a match", Method: "GET", Path: at + "?q=db1",
+			Has: []string{`"line":1,"path":"a"`, `"line":2,"path":""`, `"line":3,"path":"b[0]"`, `"matches":3,"omitted":0`},
+		},
 		{Name: "what is removed", Method: "DELETE", Path: "/nacre/v1/config?namespace=dev&group=g&dataId=b.json", Published: []string{"-dev/g/b.json"}},
 		{Name: "is not found any more", Method: "GET", Path: at + "?q=redis", Has: []string{`"total":2,`}, HasNot: []string{"b.json"}},
 	})

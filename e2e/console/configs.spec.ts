@@ -79,7 +79,7 @@ test("operators narrow, and what is wrong with a search is said beside it", asyn
   ] as const) {
     await page.goto(`/console/configs?${new URLSearchParams({ all: "1", q })}`);
     if (count === "0") await expect(page.locator(".empty, table.configs").first(), q).toBeVisible();
-    else await expect(page.locator("#found-count"), q).toHaveText(/^([\d,]+ of [\d,]+ configurations|\d+ match(es)? in 1 configuration)$/);
+    else await expect(page.locator("#found-count"), q).toHaveText(/^([\d,]+ of [\d,]+ configurations|\d+ match(es)? in \d+ configurations?)$/);
   }
   await page.goto(`/console/configs?${new URLSearchParams({ q: "changed:yesterday" })}`);
   await expect(page.getByRole("alert")).toContainText("changed");

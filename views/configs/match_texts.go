@@ -7,7 +7,7 @@ import "github.com/nacre-server/nacre/views/i18n"
 type MatchTexts struct {
 	Column                      string
 	Matches, Configs            string // number
-	Found, FoundAtLeast         string // Matches, Configs
+	Found, FoundAtLeast, Chosen string // Matches, Configs
 	FoundByName                 string // Found, number
 	More, SelectAll             string // number
 	SelectResult, AllSelected   string
@@ -41,7 +41,7 @@ var matchTexts = i18n.Add(&MatchTexts{
 	More: "%s more", SelectAll: "Select all %s", SelectResult: "Select all results", AllSelected: "All results selected",
 	Selected:     "Matches selected: %s",
 	Unsearched:   "%s configuration{ wasn't|s weren't} searched, because the whole content is hidden:",
-	NoneSelected: "No matches selected.", DeleteConfigs: "Delete configurations",
+	NoneSelected: "No matches selected.", Chosen: "You selected %s in %s.", DeleteConfigs: "Delete configurations",
 
 	SetValue: "Set value…", Replace: "Replace…", RemoveKey: "Remove key…",
 	SetTitle: "Set value", ReplaceTitle: "Replace text", RemoveTitle: "Remove key",
@@ -68,7 +68,7 @@ var matchTexts = i18n.Add(&MatchTexts{
 	More: "另有 %s 处", SelectAll: "选择全部 %s 项", SelectResult: "选择全部结果", AllSelected: "已选择全部结果",
 	Selected:     "已选择 %s 处匹配",
 	Unsearched:   "有 %s 个配置的内容整体隐藏，未被搜索：",
-	NoneSelected: "未选择匹配项。", DeleteConfigs: "删除配置",
+	NoneSelected: "未选择匹配项。", Chosen: "已选择 %s，涉及 %s。", DeleteConfigs: "删除配置",
 
 	SetValue: "设置值…", Replace: "替换…", RemoveKey: "删除配置项…",
 	SetTitle: "设置值", ReplaceTitle: "替换文本", RemoveTitle: "删除配置项",

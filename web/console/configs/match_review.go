@@ -5,6 +5,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/gofiber/fiber/v2"
+
+	"github.com/nacre-server/nacre/server/base/excerpt"
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/search"
@@ -91,7 +94,7 @@ func (r *matchReview) start(unsearched []config.Key) {
 		}
 	}
 	files := i18n.Fill(r.w.Configs, v.Count(len(r.selected)))
-	r.Lead = i18n.Fill(r.w.Found, i18n.Fill(r.w.Matches, v.Count(r.countSelected())), files)
+	r.Lead = i18n.Fill(r.w.Chosen, i18n.Fill(r.w.Matches, v.Count(r.countSelected())), files)
 	if u := v.unsearched(unsearched); u != nil {
 		r.Notes = append(r.Notes, u.Text+" "+review.FirstNames(dataIDs(unsearched)))
 	}
@@ -178,8 +181,11 @@ func (r *matchReview) addWaiting(s ops.Selected) *review.File {
 	return &r.Files[len(r.Files)-1]
 }
 
-// selectedKeys names the first of the selected keys, for the history.
-func (r *matchReview) selectedKeys() string {
+// onlyRedirects reports whether the request just gives the review its address, so that its files aren't needed yet.
+func (r *matchReview) onlyRedirects() bool { return !r.IsConfirmed() && r.Redirects(fiber.StatusOK) }
+
+// summary returns the comment for the history, which names the first of the selected keys.
+func (r *matchReview) summary(text string) string {
 	var paths []string
 	for _, s := range r.selected {
 		for _, h := range s.Hits {
@@ -188,7 +194,7 @@ func (r *matchReview) selectedKeys() string {
 			}
 		}
 	}
-	return review.FirstNames(paths)
+	return excerpt.Shorten(i18n.Fill(text, review.FirstNames(paths)), config.MaxComment)
 }
 
 // serve shows the review or publishes it. `done` is the message afterwards, and `unit` the text that counts what has changed.
@@ -219,7 +225,10 @@ func (r *matchReview) serve(done, unit string) error {
 // removeKeys removes the selected keys.
 func (v *view) removeKeys(r *matchReview) error {
 	r.Action, r.Heading = pathRemoveKeys, r.w.RemoveTitle
-	r.Summary = i18n.Fill(r.w.RemoveSummary, r.selectedKeys())
+	if r.onlyRedirects() {
+		return r.Show(fiber.StatusOK, "")
+	}
+	r.Summary = r.summary(r.w.RemoveSummary)
 	for _, s := range r.selected {
 		edit, err := v.Ops.Configs.RemoveMatches(v.Ctx.UserContext(), v.Caller(), s)
 		r.add(s, tokenOf(s), edit, err)
@@ -243,6 +252,9 @@ func (v *view) replace(r *matchReview) error {
 			r.addWaiting(s).Skipped = true
 		}
 		return v.askForInput(r.Review, nil, r.w.NoFind)
+	}
+	if r.onlyRedirects() {
+		return r.Show(fiber.StatusOK, "")
 	}
 	hasSecrets := false
 	for _, s := range r.selected {

@@ -17,10 +17,13 @@ func (v *view) setValue(r *matchReview) error {
 	value := v.Value("value")
 	r.Action, r.Heading, r.Live = pathSetValue, r.w.SetTitle, true
 	r.Inputs = []components.Field{{Name: "value", Label: r.w.Value, Value: value, Required: true, Autocomplete: "off", Autofocus: true}}
+	if r.onlyRedirects() {
+		return r.Show(fiber.StatusOK, "")
+	}
 	if err := v.offerSameSecrets(r); err != nil {
 		return err
 	}
-	r.Summary = i18n.Fill(r.w.SetSummary, r.selectedKeys())
+	r.Summary = r.summary(r.w.SetSummary)
 	for _, s := range r.selected {
 		if value == "" && !s.IsStale {
 			f := r.addWaiting(s)
