@@ -79,8 +79,8 @@ async function toReview(page: Page, of = key, meanwhile: () => Promise<unknown> 
 }
 
 /** Selects three configurations and opens the page for the given bulk action. */
-async function toBulk(page: Page, action: string): Promise<void> {
-  await page.goto("/console/configs?ns=orders&q=part-1");
+async function toBulk(page: Page, action: string, q = "part-1"): Promise<void> {
+  await page.goto(`/console/configs?${new URLSearchParams({ ns: "orders", q })}`);
   for (const box of (await page.locator("input[name=row]").all()).slice(0, 3)) await box.check();
   await page.locator(`.bulk button[formaction*=${action}]`).click();
   if (action === "delete") await page.getByRole("dialog", { name: /3/ }).waitFor();
@@ -148,7 +148,7 @@ const pages: Visit[] = [
   {
     name: "replace",
     async open(page) {
-      await toBulk(page, "replace");
+      await toBulk(page, "replace", "part-1*.json key:a");
       await page.locator("input[name=find]").fill("1");
       await page.locator("input[name=with]").fill("2");
       await page.locator("#refresh").click();
