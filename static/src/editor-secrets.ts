@@ -7,8 +7,8 @@ import { element } from "./editor-dom.ts";
 export const placeholders = /\(\(hidden(?:-\d+)?\)\)/g;
 const longestPlaceholder = 64;
 
-function placeholdersIn(state: EditorState, from: number, to: number): { from: number; to: number }[] {
-  return [...state.sliceDoc(from, to).matchAll(placeholders)].map((m) => ({ from: from + m.index, to: from + m.index + m[0].length }));
+function placeholdersIn(state: EditorState, from: number, to: number, pattern = placeholders): { from: number; to: number }[] {
+  return [...state.sliceDoc(from, to).matchAll(pattern)].map((m) => ({ from: from + m.index, to: from + m.index + m[0].length }));
 }
 
 function placeholderAt(state: EditorState, at: number) {
@@ -20,11 +20,15 @@ export function touchesPlaceholder(state: EditorState, from: number, to: number)
   return placeholdersIn(state, Math.max(0, from - longestPlaceholder), to + longestPlaceholder).some((p) => p.from < to && from < p.to);
 }
 
+/** In the editor of a request, this stands for a secret of that request. It stays text, so that it differs from a published one. */
+const requested = /\(\(hidden-changed\)\)/g;
+
 /** Counts the placeholders that the server hasn't refused. */
 export function secretCount(state: EditorState): number {
   const refused = new Map<number, number>();
   forEachDiagnostic(state, ({ severity }, from, to) => severity === "error" && refused.set(from, to));
-  return placeholdersIn(state, 0, state.doc.length).filter((p) => refused.get(p.from) !== p.to).length;
+  const all = [placeholders, requested].flatMap((pattern) => placeholdersIn(state, 0, state.doc.length, pattern));
+  return all.filter((p) => refused.get(p.from) !== p.to).length;
 }
 
 class Lock extends WidgetType {

@@ -48,6 +48,7 @@ type Texts struct {
 	Optional, CommentMissing, CloseForm            string
 
 	Edit, EditAsNew, OpenAgain, Dismiss                    string
+	ScheduleAgain, ShowComment, HasCommented               string
 	OpensChange, OpensChanges, OpensConflict, TakesChanges string
 	EditEndsApproval, NeedsNewApproval, StaysOnOverview    string
 	KeepsTime, NotPublishedAt                              string // time
@@ -129,6 +130,7 @@ var english = Texts{
 	Optional: "Optional", CommentMissing: "Enter a comment.", CloseForm: "Cancel",
 
 	Edit: "Edit request", EditAsNew: "Edit as new request", OpenAgain: "Open as new request", Dismiss: "Dismiss",
+	ScheduleAgain: "Schedule again", ShowComment: "Show comment", HasCommented: "commented on a line",
 	OpensChange: "Opens your change in the editor", OpensChanges: "Opens these changes on today's files",
 	OpensConflict: "Opens the conflict in the editor", TakesChanges: "Takes over these deletions",
 	EditEndsApproval: "After an edit, the request needs a new approval.", NeedsNewApproval: "Needs a new approval",
@@ -204,6 +206,7 @@ var chinese = Texts{
 	Optional: "可选", CommentMissing: "请填写评论。", CloseForm: "取消",
 
 	Edit: "编辑审批单", EditAsNew: "编辑并重新提交", OpenAgain: "重新提交", Dismiss: "忽略",
+	ScheduleAgain: "重新定时", ShowComment: "查看评论", HasCommented: "评论了一行内容",
 	OpensChange: "在编辑器中打开您的变更", OpensChanges: "基于当前配置打开这些变更",
 	OpensConflict: "在编辑器中解决冲突", TakesChanges: "沿用这些删除操作",
 	EditEndsApproval: "编辑后，审批单需要重新批准。", NeedsNewApproval: "需要重新批准",

@@ -176,6 +176,7 @@ func (v *view) showRequestReview(status int, r *review.Review, wk *form, problem
 	w, e := requests.TextsIn(v.Words), &wk.request
 	of := e.text.Request
 	r.Updates = &review.Update{Way: publish.WayAll, IsNew: e.isClosed, Asks: v.Ops.Requests.NeedsApprovalAgain(of)}
+	r.Updates.NeedsTime = !r.Updates.Asks && len(of.Items) > 1
 	switch {
 	case e.text.IsCanary:
 		r.Updates.Way = publish.WayCanary

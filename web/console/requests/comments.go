@@ -71,9 +71,13 @@ func (s *shown) addThread() {
 	listed := 0
 	addComments := func(upTo int) {
 		for ; listed < upTo; listed++ {
-			if c := r.Comments[listed]; c.Item == 0 {
-				m.Thread = append(m.Thread, views.Entry{Comment: s.commentOf(c)})
+			c := r.Comments[listed]
+			entry := views.Entry{Comment: s.commentOf(c)}
+			if c.Line != 0 { // a refresh leaves the diffs as they are, so this is how an open page learns of it
+				entry.IsEvent, entry.Text = true, s.w.HasCommented
+				entry.Link = components.Tab{Text: s.w.ShowComment, Href: positionURL(r, c.Item, 0)}
 			}
+			m.Thread = append(m.Thread, entry)
 		}
 	}
 	updates := uint64(r.Updates)

@@ -11,6 +11,8 @@ type Update struct {
 	Way string
 	// IsNew means that the request is closed, so the changes go into a new one. Asks means that this one needs an approval.
 	IsNew, Asks bool
+	// NeedsTime means that the new request can only be scheduled.
+	NeedsTime bool
 	// Detail is the second line of the button that updates the request.
 	Detail string
 }
@@ -34,8 +36,13 @@ func (r *Review) addUpdate(m *publish.Model, files []File) {
 	f.Comment, f.When = r.commentField(), WhenField(r.Request, r.Decision.wrongTime)
 	m.Time.Later = OnTime(r.Words, publish.TimeSlot)
 	f.Commit.Labels = []publish.Label{way.Label(r.Words, true)}
-	if u.Asks {
+	switch label := &f.Commit.Labels[0]; {
+	case u.NeedsTime:
+		f.When.Unset = publish.DecisionTextsIn(r.Words).SetTime
+		label.Action.Plain, label.Action.Now = texts.ScheduleAgain, texts.ScheduleAgain
+		label.Detail = publish.Phrase{Plain: way.Scope(r.Words)}
+	case u.Asks:
 		f.Approval, f.When.Unset = texts.NeedsOther, publish.DecisionTextsIn(r.Words).AfterApproval
-		f.Commit.Labels[0] = way.requestLabel(r.Words)
+		*label = way.requestLabel(r.Words)
 	}
 }

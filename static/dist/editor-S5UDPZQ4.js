@@ -1,1 +1,0 @@
-import{i as a,j as b}from"./chunk-TYOMVT6C.js";import"./chunk-DK5IAX44.js";import"./chunk-XRESY5SE.js";import"./chunk-ZLTJNUMZ.js";import"./chunk-YGIZUBZO.js";import"./chunk-5NKLF7Z4.js";import"./chunk-34LSVMV3.js";export{a as editorOf,b as mountEditor};

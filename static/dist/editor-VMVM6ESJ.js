@@ -1,0 +1,1 @@
+import{i as a,j as b}from"./chunk-52W5PDE5.js";import"./chunk-DK5IAX44.js";import"./chunk-XRESY5SE.js";import"./chunk-ZLTJNUMZ.js";import"./chunk-YGIZUBZO.js";import"./chunk-5NKLF7Z4.js";import"./chunk-34LSVMV3.js";export{a as editorOf,b as mountEditor};
