@@ -183,7 +183,7 @@ func (s *shown) addReach(way *reviewpage.Way) {
 		end.Href = page.ConfigURL(s.r.Key(&s.r.Items[0]), page.TabClients)
 	}
 	m.Reaches = []publish.Reach{end}
-	if s.keepsTime() {
+	if s.keepsTime() && !s.isOvertaken() {
 		m.Time.Plain = reviewpage.OnTime(s.Words, s.Appointment(s.r.PublishMs))
 	}
 	if s.m.When != nil {
