@@ -24,7 +24,7 @@ import (
 	"github.com/nacre-server/nacre/server/storage/postgrestest"
 )
 
-var waitingLength = flag.Int("waiting-steps", 3, "length of the sequences of TestWaitingChanges; each step multiplies their number by seven")
+var waitingLength = flag.Int("waiting-steps", 3, "length of the sequences of TestWaitingChanges")
 
 // TestWaitingChanges plays all short sequences of what can happen to a file for which changes wait. In each, what is published is what
 // the approver saw, key for key; no other change is lost; and a change that won't go out says so before it is due, but no other does.

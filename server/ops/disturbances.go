@@ -131,7 +131,8 @@ func (d Disturbance) String() string {
 		const text = "%s: %s is published first, at %s; this request will then need an update"
 		return fmt.Sprintf(text, name, subject, clock.Readable(d.PublishMs))
 	case d.Kind == OfSchedule:
-		return fmt.Sprintf("%s: %s, scheduled for %s, will not be published unless it is updated", name, subject, clock.Readable(d.PublishMs))
+		const text = "%s: %s, scheduled for %s, will not be published unless it is updated"
+		return fmt.Sprintf(text, name, subject, clock.Readable(d.PublishMs))
 	case d.Kind == OfRequest:
 		return fmt.Sprintf("%s: %s becomes stale, and must be updated before it can be published", name, subject)
 	}

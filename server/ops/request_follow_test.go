@@ -58,7 +58,7 @@ func TestScheduleFollowsItsFile(t *testing.T) {
 		{name: "same key", base: base, mine: mine, theirs: "a: 3\nb: 1\n", stale: StaleConflict},
 		{name: "same key and value", base: base, mine: mine, theirs: "a: 2\nb: 2\n", stale: StaleConflict},
 		{name: "its key is removed", base: base, mine: mine, theirs: "b: 1\n", stale: StaleConflict},
-		{name: "new alias of its key", base: "a: &x 1\nb: 1\n", mine: "a: &x 2\nb: 1\n", theirs: "a: &x 1\nb: 1\nc: *x\n", stale: StaleConflict},
+		{name: "new alias", base: "a: &x 1\nb: 1\n", mine: "a: &x 2\nb: 1\n", theirs: "a: &x 1\nb: 1\nc: *x\n", stale: StaleConflict},
 		{name: "no keys", file: ".txt", base: "one\n\n\ntwo\n", mine: "1\n\n\ntwo\n", theirs: "one\n\n\n2\n", stale: StaleNoKeys},
 		{name: "broken syntax", base: base + "c: 1\n", mine: mine + "c: 1\n", theirs: base + "c: [1\n", stale: StaleNoKeys},
 		{name: "deleted", base: base, mine: mine, stale: StaleDeleted},

@@ -30,7 +30,8 @@ func TestRequestSaysWhatItWasMergedWith(t *testing.T) {
 	s.publish("prod", "shop", "sale.yml", "name: shop\nmode: c\nprice: 10\n", "carol")
 	s.get(address).is(200, "Still approved and on time.", "a → c", "Last published by carol", "Publishes on").hides("Stale")
 	body := s.get(address).body
-	if line, text := strings.Index(body, "at=1-new-2#"), strings.Index(body, comment.Text); line < strings.LastIndex(body, "mode") || text < line {
+	line, text := strings.Index(body, "at=1-new-2#"), strings.Index(body, comment.Text)
+	if line < strings.LastIndex(body, "mode") || text < line {
 		t.Errorf("the comment is at byte %d and its line at %d, want both below the line of the key mode", text, line)
 	}
 
