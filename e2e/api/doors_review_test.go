@@ -78,9 +78,17 @@ func storedRequests(w *world) string {
 	}
 	for _, listed := range w.get("/requests?namespace={ns}").list("requests") {
 		r := w.get(fmt.Sprint("/requests/", listed.at("id"), "?contents=true"))
+		dropServerComments(r)
 		fmt.Fprintf(&out, "request %q %s", typedComment(r), r.line("comment", "progress", "sees", "disturbs"))
 	}
 	return out.String()
+}
+
+// dropServerComments removes the comments that the server adds to a stale request by itself, within a second.
+func dropServerComments(request answer) {
+	if comments, ok := request.at("comments").([]any); ok {
+		request.value.(map[string]any)["comments"] = slices.DeleteFunc(comments, func(c any) bool { return isEmpty(answer{c}.at("user")) })
+	}
 }
 
 func requireApproval(w *world) { w.call("PUT /approvals?namespace={ns}&required=true", "") }
