@@ -40,8 +40,8 @@ var probes = []string{
 	"content=CONTENT&casMd5=MD5&ifMd5=MD5&If-Match=MD5&If-None-Match=MD5&import=true&q=MD5&text=MD5",
 	"content=MASKED  - name: ann%0A    token: GUESSann%0A&q=key:password value:GUESS&from=OLD&to=CANARY",
 	"content=MASKED]&q=marigold -GUESS&v=CANARY&revision=NOW&remove=secret&dataId=app.yaml",
-	"content=MASKED&type=text&find=name:&with=title:&q=hidden&base=OLD",
-	"content=MASKED&from=dev&to=test&key=db.password&value=GUESS&q=&revision=",
+	"content=MASKED&type=text&find=name:&with=title:&q=hidden&base=OLD&search=name",
+	"content=MASKED&from=dev&to=test&key=db.password&value=GUESS&q=&revision=&search=key:password",
 }
 
 // firstProbes is the number of probes that every user sends. To save time, only the editor sends the others.

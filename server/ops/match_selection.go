@@ -64,7 +64,7 @@ func (o Configs) SelectedKeys(ctx context.Context, c Caller, s Selection) (keys 
 		return nil, err
 	}
 	if found.More && len(found.Items) <= maxSelectedConfigs {
-		return nil, fault.New(fault.Unavailable, "the search timed out, so its result is incomplete; narrow it down with ns:, group: or type:")
+		return nil, fault.New(fault.Unavailable, "the search timed out; narrow it down with ns:, group: or type:")
 	}
 	for _, p := range s.Picks {
 		isDone[p.Key] = isDone[p.Key] || p.isWhole()
@@ -118,7 +118,7 @@ func (o Configs) SelectedMatches(ctx context.Context, c Caller, s Selection) (li
 		}
 		one, count := o.matchesOf(s.Query, k)
 		if total += count; total > maxSelectedMatches {
-			return nil, fault.New(fault.Invalid, "the selected configurations have more than %d matches; narrow the search down", maxSelectedMatches)
+			return nil, fault.New(fault.Invalid, "the selection has more than %d matches; narrow the search down", maxSelectedMatches)
 		}
 		if own := picks[k]; own != nil {
 			one.narrow(own, s.All)

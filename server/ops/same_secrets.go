@@ -125,7 +125,7 @@ func (o Configs) addSameSecrets(c Caller, same *SameSecrets, row search.Row, sec
 			if string(value) == p.Value { // the caller can look this value up, and then knows the secret
 				c.reveal(revealRecord(row.Key), func() bool { return true })
 			}
-			keys.Hits = append(keys.Hits, search.Hit{Field: search.FieldContent, Path: p.Key, ContentMatch: search.ContentMatch{IsKey: true}})
+			keys.Hits = append(keys.Hits, search.Hit{Path: p.Key, ContentMatch: search.ContentMatch{IsKey: true}})
 		case mask.Has(value) && !IsPlaceholder(mask.Plain(value)) && hasSecret([]byte(p.Value)): // such as the password in a URL
 			isElsewhere = true
 		}

@@ -47,7 +47,9 @@ func (f filter) values(ns string) url.Values {
 	if f.all {
 		all = "1"
 	}
-	for _, p := range [][2]string{{"q", f.text}, {"group", f.group}, {"type", f.kind}, {"owner", f.owner}, {"all", all}, {"sort", f.sort}, {"only", f.only}} {
+	for _, p := range [][2]string{
+		{"q", f.text}, {"group", f.group}, {"type", f.kind}, {"owner", f.owner}, {"all", all}, {"sort", f.sort}, {"only", f.only},
+	} {
 		if p[1] != "" {
 			q.Set(p[0], p[1])
 		}

@@ -30,7 +30,9 @@ const (
 
 func (v *view) matchActions() []configs.Link {
 	w := configs.MatchTextsIn(v.Words)
-	return []configs.Link{{Text: w.SetValue, Href: pathSetValue}, {Text: w.Replace, Href: pathReplace}, {Text: w.RemoveKey, Href: pathRemoveKeys}}
+	return []configs.Link{
+		{Text: w.SetValue, Href: pathSetValue}, {Text: w.Replace, Href: pathReplace}, {Text: w.RemoveKey, Href: pathRemoveKeys},
+	}
 }
 
 // matchReview is the review of an action on the selected matches.

@@ -60,7 +60,8 @@ func (v *view) unsearched(keys []config.Key) *configs.Unsearched {
 	}
 	links := make([]configs.Link, len(keys))
 	for i, k := range keys {
-		links[i] = configs.Link{Text: k.DataID, Href: page.ConfigURL(k, page.TabContent), Label: k.Group + " · " + v.NamespaceName(k.Namespace)}
+		where := k.Group + " · " + v.NamespaceName(k.Namespace)
+		links[i] = configs.Link{Text: k.DataID, Href: page.ConfigURL(k, page.TabContent), Label: where}
 	}
 	first := min(len(links), maxUnsearched)
 	text := i18n.Fill(configs.MatchTextsIn(v.Words).Unsearched, v.Count(len(keys)))

@@ -87,7 +87,8 @@ func isBelow(path, section []byte) bool {
 	return ok && len(rest) > 0 && (len(section) == 0 || rest[0] == '.' || rest[0] == '[')
 }
 
-// startsWithKey reports whether a text starts with the end of a path and a separator. It tells a repeated key from a further line of a value.
+// startsWithKey reports whether a text starts with the end of a path and a separator. It tells a repeated key from
+// a further line of a value.
 func startsWithKey(text, path []byte) bool {
 	text = text[:min(len(text), maxPath)]
 	end := bytes.IndexAny(text, ":=\n")
