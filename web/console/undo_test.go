@@ -83,7 +83,8 @@ func TestScheduledUndoKeepsLaterChangesOfOtherKeys(t *testing.T) {
 	schedule(4).is(200, "Undo the change of a.yaml", "Another user must approve")
 	bob.post("/console/requests/request", fields("id", "2", "updates", "0", "do", "approve")).is(303)
 	s.publish("public", "g", "a.yaml", "level: debug\nworkers: 2\n", "carl")
-	other := ops.Change{PublishRequest: config.PublishRequest{Key: keys[1], Content: []byte("level: debug\nworkers: 2\n"), Keep: config.AllFields}}
+	other := ops.Change{PublishRequest: config.PublishRequest{Key: keys[1], Content: []byte("level: debug\nworkers: 2\n")}}
+	other.Keep = config.AllFields
 	s.Propose(t, "bob", ops.NewRequest{Changes: []ops.Change{other}})
 	s.post("/console/requests/request", fields("id", "3", "updates", "0", "do", "approve", "publish", "1")).is(303)
 
