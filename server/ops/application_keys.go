@@ -12,7 +12,7 @@ import (
 )
 
 // KeysOf reads at most this many files and bytes.
-const maxKeyFiles, maxKeyBytes = 200, 256 << 10
+const maxKeyFiles, maxKeyBytes = 200, 128 << 10
 
 // KeyValue is what one file sets a key to.
 type KeyValue struct {
@@ -68,12 +68,14 @@ func (o Configs) KeysOf(c Caller, files []config.Key) (all UsedKeys) {
 			all.WithoutKeys = append(all.WithoutKeys, e.Key)
 		}
 		for len(settings) > 0 {
-			first, property := settings[0], propertyOf(settings[0])
+			first, name := settings[0], propertyOf(settings[0])
 			n := 1
 			for n < len(settings) && continuesList(first, settings[n]) {
 				n++
 			}
-			name := cmp.Or(property, withoutIndexes(first.Name)+" "+e.Key.String()) // what describes the file itself competes with nothing
+			if name == "" { // what describes the file itself competes with nothing
+				name = withoutIndexes(first.Name) + " " + e.Key.String()
+			}
 			i, isKnown := index[[2]string{e.Key.Namespace, name}]
 			if !isKnown {
 				i, index[[2]string{e.Key.Namespace, name}] = len(all.Keys), len(all.Keys)
@@ -83,7 +85,12 @@ func (o Configs) KeysOf(c Caller, files []config.Key) (all UsedKeys) {
 			settings = settings[n:]
 		}
 	}
-	slices.SortStableFunc(all.Keys, func(a, b UsedKey) int { return cmp.Compare(a.name, b.name) })
+	slices.SortFunc(all.Keys, func(a, b UsedKey) int {
+		if a.name == b.name {
+			return compareNames(a.Values[0].File.Key, b.Values[0].File.Key)
+		}
+		return cmp.Compare(a.name, b.name)
+	})
 	return all
 }
 

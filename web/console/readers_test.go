@@ -54,7 +54,8 @@ func TestFileKnowsItsReaders(t *testing.T) {
 	s.get(filePage("", "job.yml")).is(200, "Last read today by report, an unnamed client.").hides("No clients")
 	s.get("/console/configs?q=shared").is(200, "Read by billing").hides("No clients")
 	s.get("/console/configs?q=listener:none").is(200, "shared.yml", "idle.yml")
-	s.get(page.PathDelete+"?"+url.Values{"ns": {"public"}, "row": {page.RowID(config.Key{Namespace: "public", Group: "g", DataID: "shared.yml"})}}.Encode()).
+	row := page.RowID(config.Key{Namespace: "public", Group: "g", DataID: "shared.yml"})
+	s.get(page.PathDelete+"?"+url.Values{"ns": {"public"}, "row": {row}}.Encode()).
 		is(200, "shared.yml was read in the last 30 days by billing", atRestart).hides("No clients")
 
 	s.publish("public", "g", "shared.yml", "a: 2\n", "alice")
@@ -117,7 +118,8 @@ func TestApplicationShowsItsKeys(t *testing.T) {
 	s.connectListener(delivery.Client{ID: "1", IP: "127.0.1.1", App: "orders"}).
 		listen(config.Key{Namespace: "public", Group: "g", DataID: "orders.yml"}, own)
 	orders := s.Ops().CallerOf(s.Users().User("nacos"), ops.Origin{App: "orders"})
-	if _, err := s.Ops().Configs.Serve(orders, config.Key{Namespace: "public", Group: "g", DataID: "common.properties"}, canary.Client{}); err != nil {
+	common := config.Key{Namespace: "public", Group: "g", DataID: "common.properties"}
+	if _, err := s.Ops().Configs.Serve(orders, common, canary.Client{}); err != nil {
 		t.Fatal(err)
 	}
 

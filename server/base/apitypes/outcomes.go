@@ -18,7 +18,7 @@ type Outcome struct {
 
 	Unreached []UnreachedNode `json:"unreached,omitempty" doc:"the nodes that did not respond"`
 
-	Readers []string `json:"readers,omitempty" doc:"without clients: applications or users that read it in the last 30 days; empty for an unnamed one"`
+	Readers []string `json:"readers,omitempty" doc:"without clients: the readers of the last 30 days; an unnamed one is empty"`
 
 	Start string `json:"start,omitempty" enum:"started,notYet,unknown" doc:"whether a running process has started with the change; unknown if a client polls or has reconnected since; missing if it has no clients"`
 

@@ -163,7 +163,8 @@ func TestReadCountsWhileItsApplicationRuns(t *testing.T) {
 	pass(2)
 	delete(r.running["billing"], dropped)
 	pass(38)
-	got := fmt.Sprint(r.idleDays("billing", atStartup), r.idleDays("billing", subscribed), r.idleDays("billing", dropped), r.idleDays("job", atStartup))
+	got := fmt.Sprint(r.idleDays("billing", atStartup), r.idleDays("billing", subscribed), r.idleDays("billing", dropped),
+		r.idleDays("job", atStartup))
 	if want := "0 0 38 40"; got != want {
 		t.Errorf("idle days of a read at startup, a subscription, an ended one and a job's read = %s, want %s", got, want)
 	}

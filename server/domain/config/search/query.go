@@ -352,7 +352,8 @@ func setPeriod(afterMs, beforeMs *int64, t term, nowMs int64) error {
 	longer := strings.HasPrefix(value, ">")
 	d, ok := clock.ParseDuration(strings.TrimLeft(value, "<>"))
 	if !ok || d == 0 || len(value)-len(strings.TrimLeft(value, "<>")) > 1 {
-		const invalid = "invalid %[1]s:%[2]s, must be like %[1]s:<7d (within seven days) or %[1]s:>12h (earlier than 12 hours ago), with m, h, d or w"
+		const invalid = "invalid %[1]s:%[2]s, must be like %[1]s:<7d (within seven days) " +
+			"or %[1]s:>12h (earlier than 12 hours ago), with m, h, d or w"
 		return fault.New(fault.Invalid, invalid, t.name, value)
 	}
 	if longer {
