@@ -117,7 +117,8 @@ func (o Outcomes) MayHaveTrouble(ctx context.Context, c Caller, sinceMs int64) (
 		isCanary := v.GrayName != "" || isStaged(&row)
 		mayBeBlamed := v.AtMs <= completeMs || slices.Contains(blamed[v.Key], v.Revision)
 		lostClients := departures[v.Key] > 0 && Configs(o).isLatest(&row)
-		return c.views(v.Key) && (isCanary || mayBeBlamed || lostClients)
+		isSuspect := isCanary || mayBeBlamed || lostClients
+		return c.views(v.Key) && isSuspect
 	}, nil
 }
 

@@ -97,7 +97,7 @@ func TestAllFieldsFindsEachProfile(t *testing.T) {
 		if err != nil {
 			continue
 		}
-		if got, want := fieldsText(AllFields(sample.typ, []byte(sample.text))), fieldsText(o.fields(true)); got != want {
+		if got, want := fieldsText(NewContent(sample.typ, []byte(sample.text)).AllFields()), fieldsText(o.fields(true)); got != want {
 			t.Errorf("%s: fields = %s, want %s", sample.name, got, want)
 		}
 	}

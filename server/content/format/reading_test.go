@@ -18,7 +18,7 @@ func TestSettingsFollowSpring(t *testing.T) {
 		{YAML, "a: &a {x: 1}\nb: &b {<<: *a}\nc: {<<: [*b, {x: 2}]}\n", "a.x=1 b.x=1 c.x=1"},
 		{JSON, `{"maxSize": 1}`, "maxSize=1"},
 	} {
-		all, err := Settings(c.typ, []byte(c.text))
+		all, err := NewContent(c.typ, []byte(c.text)).Settings()
 		var got []string
 		for _, s := range all {
 			got = append(got, strings.Repeat("?", min(len(s.Profile), 1))+s.Name+"="+s.Value)

@@ -5,14 +5,9 @@ import (
 	"strings"
 )
 
-// AllFields is a variant of ReadFields for comparing the versions of one content. Unlike ReadFields, it keeps the keys that restrict a
+// AllFields is a variant of Fields for comparing the versions of one content. Unlike Fields, it keeps the keys that restrict a
 // document to a profile, sets Field.Profile even if there is only one document, and also reads XML. A list or single value at the top level
 // is a field with an empty key. An XML element counts as a list if it is repeated in the content or in one of the other `versions`.
-func AllFields(t Type, content []byte, versions ...[]byte) (*Fields, error) {
-	return NewContent(t, content).AllFields(versions...)
-}
-
-// AllFields is the function AllFields for this content.
 func (c *Content) AllFields(versions ...[]byte) (*Fields, error) {
 	if c.typ == XML {
 		o, err := xmlOutline(c.text, versions)
@@ -46,7 +41,10 @@ func (o *Outline) isOneDocumentForAll() bool {
 func (e *entry) mayHaveCondition(parent string) bool {
 	return slices.ContainsFunc(e.resolved().children, func(member *entry) bool {
 		path := JoinKey(parent, Canonical(member.names.String()))
-		return member.merges || isCondition(path) || mayHoldCondition(path) && member.mayHaveCondition(path)
+		if member.merges || isCondition(path) {
+			return true
+		}
+		return mayHoldCondition(path) && member.mayHaveCondition(path)
 	})
 }
 
@@ -61,10 +59,7 @@ type Setting struct {
 	Field string
 }
 
-// Settings returns every single value of a content with its key, including the values inside lists. It returns the errors of AllFields.
-func Settings(t Type, content []byte) ([]Setting, error) { return NewContent(t, content).Settings() }
-
-// Settings is the function Settings for this content.
+// Settings returns every single value of the content with its key, including the values inside lists. It returns the errors of AllFields.
 func (c *Content) Settings() (all []Setting, _ error) {
 	fields, err := c.AllFields()
 	if err != nil {

@@ -137,7 +137,8 @@ func (r *nameResolver) find(d *Differences, n *NamedChoice) (choices []Choice, _
 // choice can answer for the same key in all such files.
 func (r *nameResolver) creates(f *FileDifferences) bool {
 	includes := func(n NamedChoice) bool {
-		return n.File != "" && n.Key == "" && n.decision() == Take && n.appliesTo(f.Source.Key)
+		namesWholeFile := n.File != "" && n.Key == ""
+		return namesWholeFile && n.decision() == Take && n.appliesTo(f.Source.Key)
 	}
 	return f.Target == nil && slices.ContainsFunc(r.names, includes)
 }
@@ -164,7 +165,8 @@ func (r *nameResolver) keysOf(f *FileDifferences, n *NamedChoice, name string) (
 			continue
 		}
 		canBeLeft := k.State == promotion.Kept || k.IsPartner
-		isOpen := k.IsOpen() || isCreated || canBeLeft && n.decision() != Take
+		isLeft := canBeLeft && n.decision() != Take
+		isOpen := k.IsOpen() || isCreated || isLeft
 		matches := isOpen && n.Value == nil
 		if path.Is(named) || n.decision() != Take && f.isListOf(k, name) {
 			matches = isOpen || k.IsPartner || isFileKnown

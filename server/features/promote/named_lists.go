@@ -28,7 +28,8 @@ func (s *stageComparison) withNamedLists(p ops.FilePair, all []promotion.Differe
 				return false
 			}
 			// A list that is the whole content has no key of its own, and including its file must not replace the target's items.
-			isTaken = isTaken || n.decision() == Take && (list.ID != "" || n.Overwrite)
+			mayReplace := list.ID != "" || n.Overwrite
+			isTaken = isTaken || n.decision() == Take && mayReplace
 		}
 		return isTaken
 	})

@@ -49,7 +49,8 @@ func (o *Service) matchRepeatsIn(ctx context.Context, c ops.Caller, d *Differenc
 		var wanted []int
 		for i := range names.names {
 			n := &names.names[i]
-			if !names.matched[i] && n.appliesTo(p.Source.Key) && (n.File != "" || at < maxRepeatFiles) {
+			isInReach := n.File != "" || at < maxRepeatFiles
+			if !names.matched[i] && n.appliesTo(p.Source.Key) && isInReach {
 				wanted = append(wanted, i)
 			}
 		}
@@ -98,7 +99,8 @@ func (p *pastPromotion) fulfills(n *NamedChoice) bool {
 	named := p.typ.Path(n.Key)
 	inProfile := func(profile string) bool { return profile == cmp.Or(n.Profile, profile) }
 	isNamed := func(d promotion.Difference) bool {
-		return inProfile(d.Profile) && (n.Key == "" || p.typ.Path(d.Key).IsIn(named) || p.typ.Path(d.IndexedKey).IsIn(named))
+		coversKey := n.Key == "" || p.typ.Path(d.Key).IsIn(named) || p.typ.Path(d.IndexedKey).IsIn(named)
+		return inProfile(d.Profile) && coversKey
 	}
 	switch {
 	case n.Skip:

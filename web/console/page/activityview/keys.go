@@ -212,7 +212,7 @@ func (d *difference) lengths(list string) (before, after int) {
 // listLengths returns the number of entries of each list, by its key. It is empty if the content can't be read.
 func listLengths(typ format.Type, content []byte) map[string]int {
 	lengths := make(map[string]int)
-	fields, err := format.AllFields(typ, content)
+	fields, err := format.NewContent(typ, content).AllFields()
 	if err != nil {
 		return lengths
 	}
