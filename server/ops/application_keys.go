@@ -99,7 +99,7 @@ func (e *Config) settingsToRead() []format.Setting {
 	if e.Opaque || e.Content.IsSecret() {
 		return nil
 	}
-	all, _ := format.Settings(e.Content.keyType(), e.Content.MaskedToRead()) // an invalid content has no keys
+	all, _ := format.NewContent(e.Content.keyType(), e.Content.MaskedToRead()).Settings() // an invalid content has no keys
 	return all
 }
 
