@@ -22,6 +22,7 @@ type MatchTexts struct {
 	Breaks                              string // line, problem
 	Current                             string // key, value
 	SetSummary, RemoveSummary           string // keys
+	SelectedKeys                        string
 	SetDone, ReplaceDone, RemoveDone    string // Keys or Matches, Configs
 	Keys                                string // number
 	Unchanged                           string // number
@@ -48,7 +49,7 @@ var matchTexts = i18n.Add(&MatchTexts{
 	Value: "New value", NoValue: "Enter the new value.",
 	Find: "Find (ignoring case)", With: "Replace with", NoFind: "Enter the text to find.",
 	Breaks: "Invalid after replacing, line %s: %s", Current: "%s: %s",
-	SetSummary: "Set %s", RemoveSummary: "Remove %s",
+	SetSummary: "Set %s", RemoveSummary: "Remove %s", SelectedKeys: "keys from a search",
 	SetDone: "Set %s in %s.", ReplaceDone: "Replaced %s in %s.", RemoveDone: "Removed %s from %s.",
 	Keys: "%s key{|s}", Unchanged: "%s selected match{ wasn't|es weren't} changed.",
 
@@ -75,7 +76,7 @@ var matchTexts = i18n.Add(&MatchTexts{
 	Value: "新值", NoValue: "请输入新值。",
 	Find: "查找（不区分大小写）", With: "替换为", NoFind: "请输入要查找的文本。",
 	Breaks: "替换后格式无效，第 %s 行：%s", Current: "%s：%s",
-	SetSummary: "设置 %s", RemoveSummary: "删除 %s",
+	SetSummary: "设置 %s", RemoveSummary: "删除 %s", SelectedKeys: "搜索到的配置项",
 	SetDone: "已设置 %s，涉及 %s。", ReplaceDone: "已替换 %s，涉及 %s。", RemoveDone: "已删除 %s，涉及 %s。",
 	Keys: "%s 个配置项", Unchanged: "所选匹配项中有 %s 处未更改。",
 

@@ -91,6 +91,7 @@ func TestHiddenKeyIsSetInSelectedFilesWithOneUndo(t *testing.T) {
 		s.wantContent(t, keys[i], fmt.Sprintf(c[1], "New-2"))
 	}
 	s.post(pathSetValue, form).is(409, "Nothing was published")
+	s.get(page.ConfigURL(keys[0], page.TabHistory)).is(200, "Set keys from a search").hides("db.master.password")
 
 	s.undoChange(done)
 	for i, c := range contents {

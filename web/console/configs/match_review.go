@@ -186,17 +186,25 @@ func (r *matchReview) addWaiting(s ops.Selected) *review.File {
 // onlyRedirects reports whether the request just gives the review its address, so that its files aren't needed yet.
 func (r *matchReview) onlyRedirects() bool { return !r.IsConfirmed() && r.Redirects(fiber.StatusOK) }
 
-// summary returns the comment for the history, which names the first of the selected keys.
+// summary returns the comment for the history. Users who may view only one of the files see it, too, so it names the keys only if
+// they are the same in all files.
 func (r *matchReview) summary(text string) string {
-	var paths []string
-	for _, s := range r.selected {
-		for _, h := range s.Hits {
-			if path := textview.Short(h.Path); h.IsKey && len(paths) <= maxNamed && !slices.Contains(paths, path) {
-				paths = append(paths, path)
-			}
-		}
+	paths := firstKeys(r.selected[0])
+	hasOthers := func(s ops.Selected) bool { return !slices.Equal(firstKeys(s), paths) }
+	if paths == nil || slices.ContainsFunc(r.selected, hasOthers) {
+		return i18n.Fill(text, r.w.SelectedKeys)
 	}
 	return excerpt.Shorten(i18n.Fill(text, review.FirstNames(paths)), config.MaxComment)
+}
+
+// firstKeys returns the first of the selected keys of a file.
+func firstKeys(s ops.Selected) (paths []string) {
+	for _, h := range s.Hits {
+		if path := textview.Short(h.Path); h.IsKey && len(paths) <= maxNamed && !slices.Contains(paths, path) {
+			paths = append(paths, path)
+		}
+	}
+	return paths
 }
 
 // serve shows the review or publishes it. `done` is the message afterwards, and `unit` the text that counts what has changed.
