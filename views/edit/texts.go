@@ -125,7 +125,7 @@ var english = Texts{
 	MergeTitle: "Newer version", MergeKept: "%s Your changes are kept.",
 	MergeCause: "revision %s (%s)", MergeCauses: "The merge conflicts with %s.",
 	MergeUndo:    "You are undoing revision %s. %s “Mine” is the content before the undone change.",
-	MergeRequest: "You are editing request %s. %s “Mine” is the requested content.",
+	MergeRequest: "You are editing the change of request %s. %s “Mine” is the requested content.",
 	EditsRequest: "Request %s", ContinuesRequest: "New request from %s", BackToRequest: "Back to request", ReviewChanges: "Review changes",
 	RequestClosed: "Request %s was closed while you edited it. Your text is kept. Review it again to open it as a new request.",
 	RequestUpdated: "Request %s was updated after you opened it. Your text is kept. Review it again to replace that update, " +
@@ -198,7 +198,7 @@ var chinese = Texts{
 	MergeTitle: "已有新版本", MergeKept: "%s您的修改已保留。",
 	MergeCause: "版本 %s（%s）", MergeCauses: "合并时与%s冲突。",
 	MergeUndo:    "您正在撤销版本 %s。%s“我的”指被撤销的变更之前的内容。",
-	MergeRequest: "您正在编辑审批单 %s。%s“我的”指审批单中的内容。",
+	MergeRequest: "您正在编辑审批单 %s 的变更。%s“我的”指审批单中的内容。",
 	EditsRequest: "审批单 %s", ContinuesRequest: "基于审批单 %s 新建", BackToRequest: "返回审批单", ReviewChanges: "预览变更",
 	RequestClosed:    "审批单 %s 在您编辑期间已结束。您的内容已保留，再次预览即可提交为新的审批单。",
 	RequestUpdated:   "审批单 %s 在您打开后已更新。您的内容已保留。再次预览将覆盖该更新，也可以返回审批单查看。",

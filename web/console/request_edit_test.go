@@ -98,6 +98,8 @@ func TestAuthorEditsARequestInPlace(t *testing.T) {
 	if !strings.Contains(since, "workers 64 → 8") || strings.Contains(since, "idle 1") {
 		t.Errorf("the update is shown as %q, want only workers 64 → 8", since)
 	}
+	unseen.Set("do", "comment")
+	bob.follow(bob.post(requestPath, unseen)).is(200, "Changes in the update", "workers 64 → 8")
 	bob.act(1, "publish", "1").to(at)
 	s.wantContent(t, inShop("jobs.yml"), "workers: 8\nretries: 5\nidle: 2\n")
 	alice.get(own).is(200, "my: draft")

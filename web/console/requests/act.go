@@ -95,6 +95,9 @@ func (v *view) execute(r *review.Request, a review.Action) error {
 		if err := v.comment(r, a); err != nil {
 			return err
 		}
+		if a.Updates < r.Updates { // the comment ends the offer to show the update
+			return v.Done(sinceURL(r, uint64(a.Updates)), i18n.Fill(w.Commented, strconv.FormatUint(r.ID, 10)), "")
+		}
 		return done(w.Commented)
 	case doEdit:
 		return v.edit(r, a)
