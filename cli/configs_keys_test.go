@@ -33,11 +33,14 @@ func TestKeysAreSetReadAndRemoved(t *testing.T) {
 	s.Want(0, clitest.Words("get app.yml password --user ci"), "((hidden))", "permission r")
 	s.Want(0, clitest.Words("get app.yml password"), "Tulip\n")
 	s.Stdin = "#Maple\n"
-	s.Want(0, clitest.Words("set app.yml --from-file password=-"), "request 1")
+	if code, _, warnings := s.Run(clitest.Words("set app.yml --from-file password=-")...); code != 0 || warnings != "" {
+		t.Errorf("setting another key than request 1 exits with %d and %q, want 0 and no warning", code, warnings)
+	}
 	const want = "# shop\r\npool:\r\n  size: 20 # why\r\npassword: \"#Maple\"\r\nhosts: a,b=c\r\n---\r\npool.idle: 2\r\n"
 	if got := s.Want(0, clitest.Words("get app.yml")); got != want {
 		t.Errorf("the content is %q", got)
 	}
+	s.Want(0, clitest.Words("set app.yml pool.size=50"), "request 1")
 }
 
 func TestSetKeepsTypesAndNamesSpellings(t *testing.T) {

@@ -220,7 +220,7 @@ func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
 	if now := s.ConfigRevisions(); now != revision {
 		t.Errorf("publishing the request again led to %s, want no change after %s", now, revision)
 	}
-	if answer := act("bob", outdated, "approve", http.StatusConflict); !strings.Contains(answer, "changed since") {
+	if answer := act("bob", outdated, "approve", http.StatusConflict); !strings.Contains(answer, "is stale: g/a has changed") {
 		t.Error(answer)
 	}
 	if r := s.Requests().Get(outdated); r.Status != review.Open {

@@ -12,11 +12,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/review"
 )
 
-// isOutdated reports whether the published version differs from the base of change i.
-func (o Requests) isOutdated(r *review.Request, i int) bool {
-	return !Configs(o).isAsAt(Configs(o).formal(r.Key(&r.Items[i])), r.Items[i].Base)
-}
-
 // rebase returns change i of a request, merged with the current version for an update. Unlike `follow`, it also merges lines, and
 // keys that both sides have changed alike. ok is false after a conflict.
 func (o Requests) rebase(ctx context.Context, r *review.Request, i int, it *storedItem) (ch Change, ok bool, _ error) {

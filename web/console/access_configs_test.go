@@ -56,7 +56,7 @@ func TestReadersSeeTheirNamespaceWithoutButtons(t *testing.T) {
 	s.deleteConfig(fields("ns", "dev", "group", "pay", "dataId", "cards")).is(303)
 	reader := user("dev:*:*", "r")
 	reader.get("/console/configs").is(200, "2 configurations", "orders", "Export ZIP").hides("New configuration", "Delete ", "Tags…", "Copy…")
-	reader.get("/console/configs?all=1&q=v").is(200, "2 of 2 configurations", "dev-name").hides("prod-name", "cards")
+	reader.get("/console/configs?all=1&q=v").is(200, "2 matches in 2 configurations", "dev-name").hides("prod-name", "cards")
 	reader.get("/console/configs?ns=prod").is(403, "can't view this page").hides("orders")
 	reader.get("/console/configs?deleted=1&ns=dev").is(200, "cards").hides("Restore")
 	reader.get("/console/configs?deleted=1&ns=prod").is(403)
@@ -158,7 +158,7 @@ func TestGroupUsersAreLimitedToTheirGroup(t *testing.T) {
 	s, user := withTeams(t)
 	shop := user("dev:shop:config/*", "rw")
 	shop.get("/console/configs").is(200, "2 configurations", "orders", "stock", "New configuration").hides("cards")
-	shop.get("/console/configs?q=v").is(200, "2 of 2 configurations")
+	shop.get("/console/configs?q=v").is(200, "2 matches in 2 configurations")
 	if row := shop.get("/console/settings/namespaces").is(200, "dev-name").hides("prod-name"); !strings.Contains(text(row.body), "dev-name dev 2 ") {
 		t.Errorf("the namespace has a wrong number of configurations: %s", text(row.body))
 	}
