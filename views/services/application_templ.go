@@ -73,7 +73,7 @@ func ApplicationPage(m Application) templ.Component {
 				return templ_7745c5c3_Err
 			}
 			if m.Tabs != nil {
-				templ_7745c5c3_Err = components.Tabs(m.Title, m.Tabs).Render(ctx, templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = components.Tabs(KeyTextsIn(m.Words).Tabs, m.Tabs).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

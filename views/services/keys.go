@@ -40,7 +40,7 @@ type KeyValue struct {
 
 // KeyTexts contains the texts of the tab Keys.
 type KeyTexts struct {
-	OverviewTab, KeysTab, FilterKeys         string
+	Tabs, OverviewTab, KeysTab, FilterKeys   string
 	SetTwice, SetOnce, LoadOrder             string
 	KeyColumn, ValueColumn, SameValue        string
 	NoUsedKeys, NoUsedKeysText, NoKeyMatches string
@@ -48,7 +48,7 @@ type KeyTexts struct {
 }
 
 var keyTexts = i18n.Add(&KeyTexts{
-	OverviewTab: "Overview", KeysTab: "Keys", FilterKeys: "Filter by key, file or value",
+	Tabs: "Application tabs", OverviewTab: "Overview", KeysTab: "Keys", FilterKeys: "Filter by key, file or value",
 	SetTwice: "Set more than once", SetOnce: "Set once",
 	LoadOrder: "The application's load order decides which value it uses. Nacre can't see that order.",
 	KeyColumn: "Key", ValueColumn: "Value", SameValue: "Same value",
@@ -57,7 +57,7 @@ var keyTexts = i18n.Add(&KeyTexts{
 	FilesWithoutKeys: "Not shown, because their contents are hidden, invalid or without keys: %s.",
 	FilesTooLarge:    "Not shown, because the files are too large together: %s.",
 }, &KeyTexts{
-	OverviewTab: "概览", KeysTab: "配置项", FilterKeys: "按配置项、文件或值筛选",
+	Tabs: "应用选项卡", OverviewTab: "概览", KeysTab: "配置项", FilterKeys: "按配置项、文件或值筛选",
 	SetTwice: "多处设置", SetOnce: "仅一处设置",
 	LoadOrder: "应用使用哪个值取决于它的加载顺序。Nacre 无法得知该顺序。",
 	KeyColumn: "配置项", ValueColumn: "值", SameValue: "值相同",
