@@ -57,17 +57,20 @@ export class Polls {
     const { ns = "", group = "DEFAULT_GROUP", dataId } = this.key;
     const query = new URLSearchParams({ dataId, group, ...(ns && { tenant: ns }) });
     const { signal } = this.over;
+    // Like nacos-client 1.4.8, a client names its application in reads and in polls.
+    const version = "Nacos-Java-Client:v1.4.8";
+    const headers = { "Client-AppName": `poll-${i % 3}`, "Client-Version": version, "User-Agent": version, ...this.headers };
     let md5 = "";
     while (!signal.aborted) {
       try {
-        const content = await fetchFrom(this.address, `${this.server.url}/nacos/v1/cs/configs?${query}`, { signal, headers: this.headers });
+        const content = await fetchFrom(this.address, `${this.server.url}/nacos/v1/cs/configs?${query}`, { signal, headers });
         const text = await content.text();
         md5 = content.ok ? createHash("md5").update(text).digest("hex") : "";
         for (let changed = false; !changed || this.stuck; ) {
           const answer = await fetchFrom(this.address, `${this.server.url}/nacos/v1/cs/configs/listener`, {
             method: "POST",
             signal,
-            headers: { "Long-Pulling-Timeout": "30000", "Client-AppName": `poll-${i % 3}`, "Client-Version": "Nacos-Java-Client:v1.4.8", "User-Agent": "Nacos-Java-Client:v1.4.8", ...this.headers },
+            headers: { "Long-Pulling-Timeout": "30000", ...headers },
             body: new URLSearchParams({ "Listening-Configs": [dataId, group, md5, ...(ns ? [ns] : [])].join(between) + end }),
           });
           changed = (await answer.text()) !== "";
