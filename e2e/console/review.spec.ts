@@ -61,6 +61,7 @@ test("the choice of a canary stays in sight through a reload and another review"
 
 test("an absent server loses no text", async ({ page, watch }) => {
   watch.allow(/ERR_/, /Failed to fetch/, /chrome-error/);
+  watch.allow(/503 .*\/console\/(standing|config\/edit\/others)\?/); // an open page may poll the server while it starts
   await server.publish("absent.yml", "a: 1\n", { type: "yaml" });
   await page.goto(configPath("absent.yml", "edit"));
   await expect(page.locator("#problems")).toContainText("No problems");

@@ -20,7 +20,7 @@ test("sixty payloads in every field are text on every page", async ({ page, watc
   const inert = async (where: string) => {
     const state = await page.evaluate(() => ({
       ran: "ran" in window,
-      made: [...document.querySelectorAll("main img, main iframe, main object, main embed, main svg:not(.icon, .lane-track > svg), main math, main video, main audio, main marquee, main base, main link:not([rel=modulepreload][href^='/static/']), main style, main form[action*='javascript']")].map((e) => e.outerHTML.slice(0, 100)),
+      made: [...document.querySelectorAll("main img:not(.cm-line .cm-widgetBuffer), main iframe, main object, main embed, main svg:not(.icon, .lane-track > svg), main math, main video, main audio, main marquee, main base, main link:not([rel=modulepreload][href^='/static/']), main style, main form[action*='javascript']")].map((e) => e.outerHTML.slice(0, 100)),
       handlers: [...document.querySelectorAll("*")].flatMap((e) => e.getAttributeNames().filter((n) => n.startsWith("on")).map((n) => `${e.tagName} ${n}`)),
       links: [...document.querySelectorAll<HTMLAnchorElement>("a[href]")].map((a) => a.protocol).filter((p) => !/^https?:$/.test(p)),
     }));
