@@ -56,7 +56,7 @@ test("a request that conflicts is updated in the merge view", async ({ page }) =
   await expect(page.getByRole("heading", { level: 1 })).toContainText("Change stock.yml");
   await inspect(page, "request");
   await page.getByRole("link", { name: "Update request" }).click();
-  await expect(page.locator(".merge")).toContainText("You are editing request");
+  await expect(page.locator(".merge")).toContainText("You are editing the change of request");
   await expect(page.locator(".cm-content")).toContainText("<<<<<<< mine");
   await page.locator(".cm-content").click();
   await page.keyboard.press("Control+a");
