@@ -11,11 +11,20 @@ import (
 // mergedSchedule schedules one key, and has the SDK publish another key of the same file before the schedule is due.
 func (k *checks) mergedSchedule() error {
 	const id = "sale.yaml"
-	told, err := listen(k.c, id)
+	if err := k.publish(id, "price: 10\nmode: a\n"); err != nil {
+		return err
+	}
+	// nacos-sdk-go 2.3.2 can lose a listener that is added to a client during a round of listening.
+	listener, err := connect(k.s, "")
 	if err != nil {
 		return err
 	}
-	if err := k.publish(id, "price: 10\nmode: a\n"); err != nil {
+	defer listener.CloseClient()
+	told, err := listen(listener, id)
+	if err != nil {
+		return err
+	}
+	if err := told.until("price: 10\nmode: a\n", patience); err != nil {
 		return err
 	}
 	body := fmt.Sprintf(`{"changes": [{"group": %q, "dataId": %q, "content": "price: 5\nmode: a\n"}]}`, group, id)
