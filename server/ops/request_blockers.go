@@ -12,10 +12,9 @@ import (
 
 // Blockers are what keeps a request from being published, other than a missing approval, and what it was merged with.
 type Blockers struct {
-	// Changed are the configurations whose changes are stale, and Reasons says why for each. Conflicts are those of them that
-	// only the author can update.
-	Changed, Conflicts []config.Key
-	Reasons            []StaleReason
+	// Changed are the stale changes. Conflicts are the configurations of those that only the author can update.
+	Changed   []StaleChange
+	Conflicts []config.Key
 	// Merged has the later changes that the request includes.
 	Merged []LaterChange
 	// Invalid says which validation rule the changes break, nil for none.
@@ -84,9 +83,12 @@ func (o Requests) Blockers(ctx context.Context, c Caller, id uint64) (b Blockers
 func (o Requests) addFollowed(ctx context.Context, b *Blockers, r *review.Request, f *following, i int) error {
 	k, file := r.Key(&r.Items[i]), &f.files[i]
 	if file.stale != "" {
+		stale, err := o.describeStale(ctx, f, i)
+		if err != nil {
+			return err
+		}
+		b.Changed = append(b.Changed, stale)
 		_, merges, err := o.rebase(ctx, r, i, &f.items[i])
-		b.Changed = append(b.Changed, k)
-		b.Reasons = append(b.Reasons, file.stale)
 		if !merges {
 			b.Conflicts = append(b.Conflicts, k)
 		}

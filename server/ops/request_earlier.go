@@ -21,6 +21,7 @@ type earlierText struct {
 	// Updates is review.Request.Updates before that update.
 	Updates    uint32            `json:"updates"`
 	Base       uint64            `json:"base,omitzero"`
+	GrayBase   uint64            `json:"grayBase,omitzero"`
 	Attributes config.Attributes `json:"attributes"`
 	Keep       config.Fields     `json:"keep,omitzero"`
 	Typed      bool              `json:"typed,omitzero"`
@@ -31,7 +32,33 @@ type earlierText struct {
 func (it *storedItem) replaced(r *review.Request, i int) []earlierText {
 	return append(slices.Clip(it.Earlier), earlierText{
 		Updates: r.Updates, Base: r.Items[i].Base, Attributes: it.Attributes, Keep: it.Keep, Typed: it.Typed != "", Content: it.content,
+		GrayBase: it.GrayBase,
 	})
+}
+
+// hasEarlier reports whether the changes that a request had after this number of updates were replaced, and are still stored.
+func hasEarlier(items []storedItem, updates uint32) bool {
+	return slices.ContainsFunc(items, func(it storedItem) bool {
+		e := it.earlierAt(updates)
+		return e != nil && e.Updates == updates
+	})
+}
+
+// earlierAt returns the text that a change had after this number of updates, nil if it still has it. Check hasEarlier first.
+func (it *storedItem) earlierAt(updates uint32) *earlierText {
+	if at := slices.IndexFunc(it.Earlier, func(e earlierText) bool { return e.Updates >= updates }); at >= 0 {
+		return &it.Earlier[at]
+	}
+	return nil
+}
+
+// restore returns copies of a request and of its change i that have the earlier text.
+func (e *earlierText) restore(r *review.Request, i int, it *storedItem) (*review.Request, *storedItem) {
+	earlier, item := *r, *it
+	earlier.Items = slices.Clone(r.Items)
+	earlier.Items[i].Base = e.Base
+	item.Attributes, item.Keep, item.GrayBase, item.content = e.Attributes, e.Keep, e.GrayBase, e.Content
+	return &earlier, &item
 }
 
 // limitEarlier drops the texts of the oldest updates that exceed the limits. `latest` is the highest earlierText.Updates.
@@ -76,17 +103,12 @@ func (o Requests) EditsSince(ctx context.Context, c Caller, id uint64, updates u
 		return nil, false, err
 	}
 	items, err := o.load(ctx, r)
-	if err != nil {
+	if err != nil || !hasEarlier(items, updates) {
 		return nil, false, err
 	}
 	for i := range items {
-		at := slices.IndexFunc(items[i].Earlier, func(e earlierText) bool { return e.Updates >= updates })
-		if at < 0 {
-			continue
-		}
-		earlier := &items[i].Earlier[at]
-		isKnown = isKnown || earlier.Updates == updates
-		if r.Items[i].Remove {
+		earlier := items[i].earlierAt(updates)
+		if earlier == nil || r.Items[i].Remove {
 			continue
 		}
 		edit, err := o.editSince(ctx, c, r, i, &items[i], earlier)
@@ -94,9 +116,6 @@ func (o Requests) EditsSince(ctx context.Context, c Caller, id uint64, updates u
 			return nil, false, err
 		}
 		list = append(list, edit)
-	}
-	if !isKnown {
-		return nil, false, nil
 	}
 	return list, true, nil
 }
@@ -107,11 +126,8 @@ func (o Requests) editSince(ctx context.Context, c Caller, r *review.Request, i 
 	if err != nil {
 		return RequestEdit{}, err
 	}
-	earlier, earlierItem := *r, *it
-	earlier.Items = slices.Clone(r.Items)
-	earlier.Items[i].Base = e.Base
-	earlierItem.Attributes, earlierItem.Keep, earlierItem.content = e.Attributes, e.Keep, e.Content
-	was, oldBase, oldText, err := o.proposal(ctx, &earlier, i, &earlierItem)
+	earlier, earlierItem := e.restore(r, i, it)
+	was, oldBase, oldText, err := o.proposal(ctx, earlier, i, earlierItem)
 	if err != nil {
 		return RequestEdit{}, err
 	}

@@ -3,6 +3,7 @@ package ops
 import (
 	"context"
 	"errors"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -44,6 +45,7 @@ func TestScheduleFollowsItsFile(t *testing.T) {
 		base, mine, theirs string
 		with               func(*Change)
 		stale              StaleReason
+		keys               []string
 		want               string
 	}{
 		{name: "other key", base: base, mine: mine, theirs: other, want: "a: 2\nb: 2\n"},
@@ -55,9 +57,10 @@ func TestScheduleFollowsItsFile(t *testing.T) {
 			name: "rotated secret", author: "vw", base: base + secret, mine: mine + "password: ((hidden))\n",
 			theirs: base + "password: Rose0815\n", want: mine + "password: Rose0815\n",
 		},
-		{name: "same key", base: base, mine: mine, theirs: "a: 3\nb: 1\n", stale: StaleConflict},
-		{name: "same key and value", base: base, mine: mine, theirs: "a: 2\nb: 2\n", stale: StaleConflict},
-		{name: "its key is removed", base: base, mine: mine, theirs: "b: 1\n", stale: StaleConflict},
+		{name: "same key", base: base, mine: mine, theirs: "a: 3\nb: 1\n", stale: StaleConflict, keys: []string{"a"}},
+		{name: "key becomes a map", base: base, mine: mine, theirs: "a:\n  x: 1\nb: 1\n", stale: StaleConflict, keys: []string{"a"}},
+		{name: "same key and value", base: base, mine: mine, theirs: "a: 2\nb: 2\n", stale: StaleConflict, keys: []string{"a"}},
+		{name: "its key is removed", base: base, mine: mine, theirs: "b: 1\n", stale: StaleConflict, keys: []string{"a"}},
 		{name: "new alias", base: "a: &x 1\nb: 1\n", mine: "a: &x 2\nb: 1\n", theirs: "a: &x 1\nb: 1\nc: *x\n", stale: StaleConflict},
 		{name: "no keys", file: ".txt", base: "one\n\n\ntwo\n", mine: "1\n\n\ntwo\n", theirs: "one\n\n\n2\n", stale: StaleNoKeys},
 		{name: "broken syntax", base: base + "c: 1\n", mine: mine + "c: 1\n", theirs: base + "c: [1\n", stale: StaleNoKeys},
@@ -91,8 +94,12 @@ func TestScheduleFollowsItsFile(t *testing.T) {
 		if (preview != nil) != isStale || (out.Disturbs != nil) != isStale || r.Requests.IsStale(q) != isStale {
 			t.Errorf("%s: previewed %v, warned %v, stale: %t; want stale: %t", c.name, preview, out.Disturbs, r.Requests.IsStale(q), isStale)
 		}
-		if b := r.blockers(q); isStale && (b.Reasons == nil || b.Reasons[0] != c.stale) || (b.Merged == nil) != isStale {
-			t.Errorf("%s: the reasons are %q with %d merged files, want %q", c.name, b.Reasons, len(b.Merged), c.stale)
+		var wantStale []StaleChange
+		if isStale {
+			wantStale = []StaleChange{{Key: k, Reason: c.stale, Keys: c.keys, Users: []string{r.as("rw").Name()}}}
+		}
+		if b := r.blockers(q); !reflect.DeepEqual(b.Changed, wantStale) || (b.Merged == nil) != isStale {
+			t.Errorf("%s: stale changes = %+v with %d merged files, want %+v", c.name, b.Changed, len(b.Merged), wantStale)
 		}
 		r.now.Add(time.Minute)
 		r.must(r.Requests.tend(t.Context(), q.ID, true))

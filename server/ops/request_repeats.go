@@ -163,7 +163,9 @@ func (o Requests) isReached(ctx context.Context, c Caller, r *review.Request, a 
 	}
 	if n := len(r.Comments); n > 0 {
 		last := r.Comments[n-1]
-		return last == review.Comment{User: c.Name(), AtMs: last.AtMs, Text: a.Text, Item: a.Item, Side: a.Side, Line: a.Line}
+		isCurrent := r.CheckUpdates(a) == nil || a.Item == 0 // otherwise the same number can be another line
+		same := review.Comment{User: c.Name(), AtMs: last.AtMs, Text: a.Text, Item: a.Item, Side: a.Side, Line: a.Line, Earlier: a.Earlier}
+		return isCurrent && last == same
 	}
 	return false
 }

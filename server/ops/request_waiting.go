@@ -118,25 +118,3 @@ func (o Requests) liveSuccessor(r *review.Request) *review.Request {
 	}
 	return nil
 }
-
-// CommentOnLine adds a comment that was typed at a line of the request as it was after a.Updates updates. After a later update, the
-// line may have moved, so the comment is on the whole request, like those that the update found. A repeat adds nothing.
-func (o Requests) CommentOnLine(ctx context.Context, c Caller, id uint64, a review.Action) error {
-	r, err := o.find(c, id)
-	if err != nil {
-		return err
-	}
-	if r.CheckUpdates(a) != nil {
-		a.Item, a.Side, a.Line = 0, "", 0
-	}
-	a.Name, a.IfUpdates = review.ActComment, false
-	isRepeat := func(x review.Comment) bool {
-		return x == review.Comment{User: c.Name(), AtMs: x.AtMs, Text: a.Text, Item: a.Item, Side: a.Side, Line: a.Line}
-	}
-	const ofOneForm = 2 // at a line, and on the request
-	if slices.ContainsFunc(r.Comments[max(len(r.Comments)-ofOneForm, 0):], isRepeat) {
-		return nil
-	}
-	_, err = o.Act(ctx, c, id, a)
-	return err
-}

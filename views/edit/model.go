@@ -2,6 +2,8 @@
 package edit
 
 import (
+	"github.com/a-h/templ"
+
 	"slices"
 	"strings"
 
@@ -21,6 +23,8 @@ type Model struct {
 	Live  Concurrent
 	// Waiting names the requests and schedules for the configuration.
 	Waiting components.WaitingChanges
+	// Comments are those on the request that is edited, nil for none.
+	Comments templ.Component
 	// ReadOnly is the reason why the user can't change the content, "" if the user can change it.
 	ReadOnly string
 	// Problem is the reason why the content can't be published. Notes are hints about the content.

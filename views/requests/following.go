@@ -42,6 +42,9 @@ type FollowingTexts struct {
 	// These take the names of files.
 	Conflict, NoKeys, Deleted, CanaryEnded, CanaryChanged, OneVersion, Secret string
 	NeedsUpdate                                                               string
+	SameKeys                                                                  string // keys
+	ChangedBy                                                                 string // users
+	AndMore                                                                   string // names, number
 }
 
 var followingEnglish = FollowingTexts{
@@ -58,7 +61,8 @@ var followingEnglish = FollowingTexts{
 	CanaryChanged: "A canary was started or changed since this request: %s.",
 	OneVersion:    "Changed since this request, which is only for the earlier version: %s.",
 	Secret:        "Changed since this request, whose secrets can't be compared: %s.",
-	NeedsUpdate:   "The request needs an update before it can be approved or published.",
+	SameKeys:      "Both change %s.", ChangedBy: "Changed by %s.", AndMore: "%s and %s more",
+	NeedsUpdate: "The request needs an update before it can be approved or published.",
 }
 
 var followingChinese = FollowingTexts{
@@ -75,5 +79,6 @@ var followingChinese = FollowingTexts{
 	CanaryChanged: "提交后有灰度发布开始或变更：%s。",
 	OneVersion:    "提交后已变更，而此审批单仅适用于之前的版本：%s。",
 	Secret:        "提交后已变更，而此审批单中的敏感信息无法对比：%s。",
-	NeedsUpdate:   "需先更新审批单，才能批准或发布。",
+	SameKeys:      "双方都修改了 %s。", ChangedBy: "修改人：%s。", AndMore: "%s（另有 %s 个）",
+	NeedsUpdate: "需先更新审批单，才能批准或发布。",
 }

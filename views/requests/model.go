@@ -54,8 +54,8 @@ type Request struct {
 	// Thread is the conversation. Its author, for whom IsOwn is set, reads it before the form.
 	Thread []Entry
 	IsOwn  bool
-	// HasLineForm means that a diff has the field for a comment on a line.
-	HasLineForm bool
+	// LineLabel is "" unless a diff has the field for a comment on a line. It labels that comment on a page without this field.
+	LineLabel string
 	// RefreshURL is requested every PaceMs, "" for never.
 	RefreshURL, PaceMs string
 }
@@ -66,6 +66,7 @@ const FormID = "decision"
 // Entry is a comment or, with IsEvent, what a user has done. Link may be zero.
 type Entry struct {
 	components.Comment
+	Quote   Quote
 	IsEvent bool
 	Link    components.Tab
 }
@@ -111,6 +112,8 @@ type Decision struct {
 	Action  string
 	Hidden  [][2]string
 	Comment components.Field
+	// Unsent has the comments on lines that aren't saved, and whose lines have no field.
+	Unsent []components.Field
 	// Plan describes the rollout or the canary that is requested, "" for neither. Guarded has the steps of a rollout, or is nil.
 	Plan    string
 	Guarded *publish.Guarded

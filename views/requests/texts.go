@@ -15,7 +15,8 @@ type Texts struct {
 	Heading                      string // number
 	RequestedBy                  string // user, time ago
 	KeysOf                       string // keys, data ID
-	WillCreate                   string // data ID
+	WillCreate, WouldCreate      string // data ID
+	WouldChange, WouldDelete     string // keys or configurations
 	Deletes, Creates, Edits      string
 	Nothing, After, Clients      string
 	Before                       string // revision
@@ -25,6 +26,7 @@ type Texts struct {
 
 	ApproveAndPublish, ApproveAndDelete string
 	ApproveAndRollOut, ApproveAndCanary string
+	ApproveCanaryEdit                   string
 	ApproveFor                          string // time
 	Approve, ApproveOnly, Reject        string
 	Update, PublishesNothing            string
@@ -36,16 +38,20 @@ type Texts struct {
 	NeedsOther, NeedsWrite              string
 	Rollout, AllSteps                   string
 
-	ApprovedBy, RejectedBy              string // user
-	Because                             string // reason
-	PublishesAt, PlannedFor, TimePassed string // time
-	RolloutAt                           string // time
-	Late                                string // duration
-	AsCanary                            string // name
-	Direct, Emergency, ShowChange       string
+	ApprovedBy, RejectedBy                 string // user
+	Because                                string // reason
+	PublishesAt, PlannedFor, TimePassed    string // time
+	RolloutAt                              string // time
+	Late                                   string // duration
+	AsCanary                               string // name
+	Direct, Emergency, ShowChange          string
+	AfterTime, AskAnotherTime, AfterMissed string
 
 	Discussion, Comment, AddComment, CommentOnLine string
-	Optional, CommentMissing, CloseForm            string
+	Optional, CommentMissing, CloseForm, Outdated  string
+	AtLine, AtOldLine                              string // data ID, number
+	Unsent                                         string // one of these
+	CommentCount                                   string // number
 
 	Edit, EditAsNew, OpenAgain, Dismiss                    string
 	ScheduleAgain, ShowComment, HasCommented               string
@@ -70,7 +76,7 @@ type Texts struct {
 	Opened, ScheduledDone, Exists, Updated         string
 	Approved, Rejected, Withdrawn, Published       string
 	Scheduled, Canceled, Commented                 string
-	StartedRollout, StartedCanary                  string
+	StartedRollout, StartedCanary, UpdatedCanary   string
 
 	RequestApproval, PublishUnapproved string
 	ScheduleAndRequest, NoLaterMerge   string
@@ -96,6 +102,7 @@ var english = Texts{
 	States: States{"Open", "Approved", "Scheduled", "Published", "Rejected", "Withdrawn", "Stale", "Failed"},
 
 	Heading: "Request %s", RequestedBy: "Requested by %s %s", KeysOf: "%s of %s", WillCreate: "%s will be created",
+	WouldChange: "%s would change", WouldCreate: "%s would be created", WouldDelete: "%s would be deleted",
 	Deletes: "Delete", Creates: "Create", Edits: "Change",
 	Nothing: "Nothing", After: "Requested", Clients: "Clients", Before: "Revision %s", Canary: "Canary: %s",
 	MoreLines:     "Too many lines for one page. Select the name to show these changes.",
@@ -106,7 +113,8 @@ var english = Texts{
 
 	ApproveAndPublish: "Approve and publish", ApproveAndDelete: "Approve and delete",
 	ApproveAndRollOut: "Approve and start rollout", ApproveAndCanary: "Approve and start canary", ApproveFor: "Approve for %s",
-	Approve: "Approve", ApproveOnly: "Approve without publishing", Reject: "Reject",
+	ApproveCanaryEdit: "Approve and update canary",
+	Approve:           "Approve", ApproveOnly: "Approve without publishing", Reject: "Reject",
 	Update: "Update request", PublishesNothing: "Publishes nothing yet",
 	MergesRevision: "Merges revision %s into the request", MergesNewer: "Merges the newer versions into the request",
 	AllAndCanary: "All clients, or those of each canary",
@@ -124,10 +132,14 @@ var english = Texts{
 	TimePassed: "The requested time, %s, has passed.",
 	Late:       "Published %s late, because no server was available.", AsCanary: "First published as the canary %s.",
 	Direct: "Scheduled without an approval.", Emergency: "Emergency: skips the approval or rollout that this namespace requires.",
-	ShowChange: "Show published change",
+	ShowChange:     "Show published change",
+	AfterTime:      "An approval no longer publishes this request. Once it is approved, publish it or set a new time.",
+	AskAnotherTime: "To request another time now, withdraw this request. You can then open its changes as a new request.",
+	AfterMissed:    "After the update, publish the request or set a new time.",
 
 	Discussion: "Comments", Comment: "Comment", AddComment: "Add comment", CommentOnLine: "Comment on line",
-	Optional: "Optional", CommentMissing: "Enter a comment.", CloseForm: "Cancel",
+	Optional: "Optional", CommentMissing: "Enter a comment.", CloseForm: "Cancel", Outdated: "Outdated",
+	AtLine: "%s, line %s", AtOldLine: "%s, old line %s", Unsent: "Unsent comment on %s", CommentCount: "%s comment{|s, newest first}",
 
 	Edit: "Edit request", EditAsNew: "Edit as new request", OpenAgain: "Open as new request", Dismiss: "Dismiss",
 	ScheduleAgain: "Schedule again", ShowComment: "Show comment", HasCommented: "commented on a line",
@@ -154,6 +166,7 @@ var english = Texts{
 	Approved: "Approved request %s.", Rejected: "Rejected request %s.", Withdrawn: "Withdrew request %s.", Published: "Published request %s.",
 	Scheduled: "Scheduled request %s.", Canceled: "Canceled the schedule of request %s.", Commented: "Commented on request %s.",
 	StartedRollout: "Started the rollout of request %s.", StartedCanary: "Started the canary of request %s.",
+	UpdatedCanary: "Updated the canary with request %s.",
 
 	RequestApproval: "Request approval", PublishUnapproved: "Publish without approval", ScheduleAndRequest: "Schedule and request",
 	NoLaterMerge: "A scheduled change can't be merged into the canary. Clear that option or the time.",
@@ -172,6 +185,7 @@ var chinese = Texts{
 	States: States{"待审批", "已批准", "定时发布", "已发布", "已驳回", "已撤回", "已过期", "失败"},
 
 	Heading: "审批单 %s", RequestedBy: "由 %s 提交于 %s", KeysOf: "%s（%s）", WillCreate: "将新建 %s",
+	WouldChange: "拟变更 %s", WouldCreate: "拟新建 %s", WouldDelete: "拟删除 %s",
 	Deletes: "删除", Creates: "新建", Edits: "修改",
 	Nothing: "空", After: "待发布", Clients: "客户端", Before: "版本 %s", Canary: "灰度发布：%s",
 	MoreLines:     "内容过多，本页无法全部显示。点击配置名称查看这些变更。",
@@ -182,7 +196,8 @@ var chinese = Texts{
 
 	ApproveAndPublish: "批准并发布", ApproveAndDelete: "批准并删除",
 	ApproveAndRollOut: "批准并开始分批发布", ApproveAndCanary: "批准并开始灰度发布", ApproveFor: "批准，于 %s 发布",
-	Approve: "批准", ApproveOnly: "仅批准，暂不发布", Reject: "驳回",
+	ApproveCanaryEdit: "批准并更新灰度版本",
+	Approve:           "批准", ApproveOnly: "仅批准，暂不发布", Reject: "驳回",
 	Update: "更新审批单", PublishesNothing: "暂不发布任何内容",
 	MergesRevision: "将版本 %s 合入审批单", MergesNewer: "将更新的版本合入审批单",
 	AllAndCanary: "全部客户端或各灰度版本的客户端",
@@ -200,10 +215,14 @@ var chinese = Texts{
 	TimePassed: "申请的发布时间 %s 已过。",
 	Late:       "由于当时没有可用的服务器，延迟 %s 发布。", AsCanary: "已先作为灰度版本 %s 发布。",
 	Direct: "未经审批的定时发布。", Emergency: "紧急变更：跳过该命名空间要求的审批或分批发布。",
-	ShowChange: "查看已发布的变更",
+	ShowChange:     "查看已发布的变更",
+	AfterTime:      "批准后不会再自动发布。请在批准后手动发布，或重新设置发布时间。",
+	AskAnotherTime: "如需现在申请其他时间，请先撤回此审批单，再将其中的变更重新提交。",
+	AfterMissed:    "更新后，请手动发布此审批单，或重新设置发布时间。",
 
 	Discussion: "评论", Comment: "评论", AddComment: "添加评论", CommentOnLine: "评论行",
-	Optional: "可选", CommentMissing: "请填写评论。", CloseForm: "取消",
+	Optional: "可选", CommentMissing: "请填写评论。", CloseForm: "取消", Outdated: "已过时",
+	AtLine: "%s 第 %s 行", AtOldLine: "%s 原第 %s 行", Unsent: "未发送的评论：%s", CommentCount: "%s 条评论，最新的在前",
 
 	Edit: "编辑审批单", EditAsNew: "编辑并重新提交", OpenAgain: "重新提交", Dismiss: "忽略",
 	ScheduleAgain: "重新定时", ShowComment: "查看评论", HasCommented: "评论了一行内容",
@@ -230,6 +249,7 @@ var chinese = Texts{
 	Approved: "已批准审批单 %s。", Rejected: "已驳回审批单 %s。", Withdrawn: "已撤回审批单 %s。", Published: "已发布审批单 %s。",
 	Scheduled: "已为审批单 %s 设置定时发布。", Canceled: "已取消审批单 %s 的定时发布。", Commented: "已评论审批单 %s。",
 	StartedRollout: "已开始审批单 %s 的分批发布。", StartedCanary: "已开始审批单 %s 的灰度发布。",
+	UpdatedCanary: "已按审批单 %s 更新灰度版本。",
 
 	RequestApproval: "提交审批", PublishUnapproved: "未经审批直接发布", ScheduleAndRequest: "定时发布并提交审批",
 	NoLaterMerge: "定时发布的变更无法合入灰度版本。请取消该选项或清空发布时间。",

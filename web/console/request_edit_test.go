@@ -73,10 +73,11 @@ func TestAuthorEditsARequestInPlace(t *testing.T) {
 	bob.get(at).is(200).hides("Edit request")
 	bob.follow(bob.get(page.EditRequestURL(1, k)).to(at)).is(200)
 
-	bob.act(1, "do", "approve", "text", "Fine for now", "comment-1-new-1", "Rather 8").to(at)
+	bob.act(1, "do", "approve", "text", "Fine for now", "comment-1-new-1-0", "Rather 8").to(at)
 	alice.get("/?ns=dev").is(200, "Waiting for you More load Approved, not yet published")
 	s.publish("prod", "shop", "jobs.yml", "workers: 4\nretries: 3\nidle: 2\n", "")
 	alice.act(1, "edit", "1", "text", "Will do").to(page.EditRequestURL(1, k))
+	alice.get(page.EditRequestURL(1, k)).is(200, "3 comments", "alice Will do", "bob Rather 8 jobs.yml, line 1 workers: 64").hides("Outdated")
 	alice.confirm(alice.openRequested(1, "jobs.yml", "idle: 2", "idle: 2"), "Update request").to(at)
 	alice.get(at).is(200, "Approved by bob", "Fine for now", "Rather 8", "Will do")
 
@@ -92,14 +93,22 @@ func TestAuthorEditsARequestInPlace(t *testing.T) {
 		t.Errorf("the request is %s after %d updates, want open after 1", r.Status, r.Updates)
 	}
 	bob.post(requestPath, unseen).is(409, "Changes in the update", "Too many")
-	bob.get(at).is(200, "Updated since your last review. Show update", "alice updated the request", "Rather 8")
+	bob.get(at).is(200, "Updated since your last review. Show update", "alice updated the request")
+	bob.get(at).is(200, "jobs.yml, line 1 Outdated workers: 64 bob", "Rather 8")
 	shown := text(bob.get(at + "&since=0").is(200).body)
 	since, _, _ := strings.Cut(shown, "The whole request follows")
 	if !strings.Contains(since, "workers 64 → 8") || strings.Contains(since, "idle 1") {
 		t.Errorf("the update is shown as %q, want only workers 64 → 8", since)
 	}
 	unseen.Set("do", "comment")
-	bob.follow(bob.post(requestPath, unseen)).is(200, "Changes in the update", "workers 64 → 8")
+	unseen.Set("comment-1-new-2-0", "Typed before the update")
+	unseen.Set("comment-1-old-1-0", "Was enough")
+	bob.post(requestPath, unseen).is(303)
+	late := bob.follow(bob.post(requestPath, unseen)).is(200, "Changes in the update", "workers 64 → 8")
+	late.is(200, "jobs.yml, line 2 retries: 5 bob", "Typed before the update", "jobs.yml, old line 1 workers: 4 bob")
+	if got := s.Requests().Get(1).Comments; len(got) != 6 {
+		t.Errorf("comments after a form with three was sent twice = %+v, want 6", got)
+	}
 	bob.act(1, "publish", "1").to(at)
 	s.wantContent(t, inShop("jobs.yml"), "workers: 8\nretries: 5\nidle: 2\n")
 	alice.get(own).is(200, "my: draft")
@@ -123,7 +132,9 @@ func TestEditedRequestKeepsItsSecrets(t *testing.T) {
 			s.publish("prod", "shop", "db.yml", strings.Replace(before, "Cedar1234", "Rotated77", 1), "")
 			secrets := []string{"Birch4711", "Maple0815", "Cedar1234", "Rotated77", "Alder1", "Larch3", "Pine5", "Spruce9"}
 
-			alice.get(page.EditRequestURL(1, inShop("db.yml"))).is(200, "keeps the secret of the request").hides(secrets...)
+			bob.act(1, "do", "comment", "comment-1-new-2-0", "Too short", "comment-1-old-2-0", "Known", "comment-2-new-1-0", "Why?").is(303)
+			alice.get(page.EditRequestURL(1, inShop("db.yml"))).
+				is(200, "db.yml, line 2 password: ((hidden))", "keeps the secret of the request").hides(secrets...)
 			shown := alice.post(reviewPath, alice.openRequested(1, "db.yml", "port: 2", "port: 3")).is(200).hides(secrets...)
 			alice.post(publishPath, shown.form(publishPath)).to(page.RequestURL(1))
 			moved := alice.openRequested(1, "db.yml", "port: 3", "port: ((hidden-changed))")
@@ -141,7 +152,7 @@ func TestEditedRequestKeepsItsSecrets(t *testing.T) {
 			if want := map[string]int{"vw": 5, "rw": 3}[permissions]; marks != want {
 				t.Errorf("secrets that are marked as changed = %d, want %d", marks, want)
 			}
-			alice.get(page.RequestURL(1)+"&since=0").is(200, "Changes in the update").hides(secrets...)
+			alice.get(page.RequestURL(1)+"&since=0").is(200, "Changes in the update", "line 2 Outdated password: ((hidden))").hides(secrets...)
 			bob.act(1, "publish", "1").to(page.RequestURL(1))
 			s.wantContent(t, inShop("db.yml"), strings.NewReplacer("port: 2", "port: 3", "Cedar1234", "Rotated77").Replace(requested))
 			s.wantContent(t, inShop("key.yml"), "port: 2\nplain: Spruce9\n")
@@ -159,7 +170,8 @@ func TestEditedRequestKeepsItsCanary(t *testing.T) {
 		ch.Gray = &config.GrayTarget{Name: canary.GrayTagPrefix + "blue", Rule: canary.TagRule("blue")}
 		s.Propose(t, "alice", ops.NewRequest{Changes: []ops.Change{ch}})
 		alice.confirm(alice.openRequested(id, "pay.yml", "999", timeout), "Update request").to(page.RequestURL(id))
-		bob.act(id, "publish", "1").to(page.RequestURL(id))
+		bob.get(page.RequestURL(id)).is(200, []string{"Approve and start canary", "Approve and update canary"}[i])
+		bob.follow(bob.act(id, "publish", "1").to(page.RequestURL(id))).is(200).hides("Replaces the running canary")
 		want := "timeout: " + timeout + "\npassword: Birch4711\n"
 		if g := s.Configs().Item(ch.Key).Gray(ch.Gray.Name); g == nil || string(g.Content) != want || g.Rule != ch.Gray.Rule {
 			t.Fatalf("after request %d, the canary = %+v, want %q for the tag blue", id, g, want)
@@ -178,7 +190,7 @@ func TestClosedRequestIsEditedAsANewOne(t *testing.T) {
 	s.Propose(t, "alice", ops.NewRequest{Title: "More load", Changes: changes})
 	editing := alice.post(reviewPath, alice.openRequested(1, "new.yml", "64", "7")).form(publishPath)
 	bob.act(1, "do", "reject", "text", "Make it 6").to(page.RequestURL(1))
-	alice.post(publishPath, editing).is(409, "was closed while you edited it", "n: 7")
+	alice.post(publishPath, editing).is(409, "was closed while you edited it", "n: 7", "bob Make it 6")
 	s.publish("prod", "shop", "a.yml", "a: 1\nb: 2\n", "")
 
 	alice.get(page.RequestURL(1)).is(200, "Edit as new request")
@@ -240,9 +252,11 @@ func TestRefusalKeepsWhatWasTypedOnARequest(t *testing.T) {
 	s, alice, _ := conversation(t, "vw")
 	s.Propose(t, "alice", ops.NewRequest{Changes: []ops.Change{yamlChange("db.yml", "password: Maple0815\n")}})
 	for _, do := range []string{"reveal", "approve"} {
-		refused := alice.act(1, "do", do, "text", "General", "comment-1-new-1", "At a line")
+		refused := alice.act(1, "do", do, "text", "General", "comment-1-new-1-0", "At a line")
 		refused.is(403, "db.yml will be created", "General", "At a line")
 	}
+	alice.act(1, "do", "reveal", "comment-1-new-1-0", "First", "comment-1-new-7-0", "Second").
+		is(403, "First", "Unsent comment on db.yml, line 7 Second")
 	alice.act(1, "do", "unheard-of", "text", "General").is(400, "db.yml will be created", "General")
 	if got := s.Requests().Get(1).Comments; len(got) != 1 || got[0].Line != 1 {
 		t.Errorf("saved comments = %+v, want only the one at line 1", got)

@@ -38,6 +38,7 @@ func TestRequestSaysWhatItWasMergedWith(t *testing.T) {
 	s.publish("prod", "shop", "sale.yml", "name: shop\nmode: c\nprice: 11\n", "carol")
 	await.True(t, "the server comments", func() bool { return s.Requests().Get(1).BlockedNotice() != "" })
 	local := at.In(time.FixedZone("", 345*60)).Format("15:04") + " UTC+5:45 can't be published: it is stale"
+	s.get(address).is(200, "sale.yml would change", "Both change price. Changed by carol.").hides("will change")
 	s.get(address, "Cookie", "nacre_zone=345:Asia/Kathmandu").is(200, "Conflicts with a newer version: sale.yml.", local).hides("Still")
 }
 
@@ -75,10 +76,10 @@ func TestRequestToEditACanaryShowsThatCanary(t *testing.T) {
 	write(withTimeout("20"))
 	s.Propose(t, "alice", ops.NewRequest{Changes: []ops.Change{withTimeout("999")}})
 	address := page.RequestURL(1)
-	s.get(address).is(200, "Replaces the running canary", "10 → 999", "20 → 999", "Approve and start canary")
+	s.get(address).is(200, "Replaces the running canary", "10 → 999", "20 → 999", "Approve and update canary")
 
 	write(ops.Removal(k, canary.GrayBeta, config.Note{}))
-	s.get(address).is(200, "Stale", "has ended: pay.yml", "Update request").hides("Approve and start canary", "Replaces the running")
+	s.get(address).is(200, "Stale", "has ended: pay.yml", "Update request").hides("Approve and", "Replaces the running")
 	s.post(address, fields("updates", "0", "publish", "1")).is(409, "Update request")
 	s.post(address, fields("updates", "0", "do", "update")).is(303)
 	s.get(address).is(200, "10 → 999", "Approve and start canary").hides("20 → 999", "Stale")

@@ -55,10 +55,10 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 	if n := strings.Count(inline.body, `id="comment"`); n != 1 {
 		t.Errorf("%d forms for comments", n)
 	}
-	comment := fields("id", "1", "do", "comment", "item", "1", "side", "new", "line", "1", "comment-1-new-1", "Is it free?")
+	comment := fields("id", "1", "do", "comment", "item", "1", "side", "new", "line", "1", "comment-1-new-1-0", "Is it free?")
 	bob.follow(bob.post("/console/requests/request", comment)).is(200, "Is it free?", "bob")
 	long := strings.Repeat("x", review.MaxText+1)
-	comment.Set("comment-1-new-1", long)
+	comment.Set("comment-1-new-1-0", long)
 	bob.post("/console/requests/request", comment).is(400, long) // the typed text is still there
 	s.member(t, "eve", "dev:*:*", "rw").get(at).is(404, "lack the permission v")
 
@@ -175,18 +175,30 @@ func TestRequestRevealsOnlyTheChosenSecret(t *testing.T) {
 func TestRequestPromisesItsTimeOnlyWhileItCanKeepIt(t *testing.T) {
 	t.Parallel()
 	s := teams(t)
-	s.member(t, "alice", "prod:*:*", "rw")
+	alice := s.member(t, "alice", "prod:*:*", "rw")
 	at := s.clock.Now().Add(time.Hour)
 	proposeInProd(t, s, "app.yml", "port: 3\n", at.UnixMilli())
 	proposeInProd(t, s, "late.yml", "port: 3\n", s.clock.Now().Add(time.Minute).UnixMilli())
 	const first = "/console/requests/request?id=1"
 	s.get(first).is(200, "Approve for ", at.UTC().Format("15:04")+" UTC No clients in prod").hides("Publishes")
 	s.follow(s.post(first, fields("do", "approve", "updates", "0"))).is(200, "Publishes on")
+	refused := s.post(first, fields("do", "publish", "updates", "0", "publishAt", "2020-01-01T01:00")).is(400, "Publishes on")
+	if heading, _, _ := strings.Cut(refused.body, `id="request-merged"`); strings.Contains(heading, "data-later") {
+		t.Error("after a refused time, the sentence follows the field, want the time that the request has")
+	}
 	s.publish("prod", "shop", "app.yml", "port: 4\n", "yaml")
 	s.get(first).is(200, "Stale", "can't be published as it is").hides("Publishes", "Publish now")
 
 	s.later(5 * time.Minute)
 	s.get("/console/requests/request?id=2").is(200, "has passed", "Approve Publishes nothing yet").hides("Approve for", "Approve and")
+	const late = "An approval no longer publishes this request."
+	alice.get("/console/requests/request?id=2").is(200, "would be created", late, "To request another time now, withdraw")
+	alice.post(reviewPath, alice.openRequested(2, "late.yml", "3", "4")).is(200, "has passed", late)
+	alice.act(2, "do", "withdraw").is(303)
+	next := s.clock.Now().Add(time.Hour).UTC()
+	again := alice.post(reviewPath, alice.openRequested(2, "late.yml", "3", "3")).is(200)
+	alice.follow(alice.post(publishPath, again.form(publishPath, "publishAt", next.Format("2006-01-02T15:04")))).
+		is(200, "Continues request 2", "will be created", next.Format("15:04"))
 }
 
 func TestOverviewAsksForNoReviewOfAStaleRequest(t *testing.T) {

@@ -37,6 +37,8 @@ var laterFields = additions{
 	"nacre.timeline.RecordReads":             {feature: "the readers of configurations"},
 	"nacre.review.Adopt":                     {feature: "restores of requests"},
 	"nacre.review.Open.follows":              {isRecord: true},
+	"nacre.review.Act.earlier":               {isRecord: true},
+	"nacre.review.Update.keeps_places":       {isRecord: true},
 	"nacre.review.Act.dismisses":             {feature: "dismissals of schedules"},
 	"nacre.review.Act.if_updates":            {feature: "conditions on the edits of requests"},
 	"nacre.auth.Admit.record":                {isRecord: true},

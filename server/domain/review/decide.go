@@ -238,7 +238,11 @@ func (r *Request) after(m *reviewpb.Act) (*Request, *fault.Error) {
 	var f *fault.Error
 	switch m.Action {
 	case ActComment:
-		next.Comments = append(slices.Clip(r.Comments), Comment{User: user, AtMs: m.AtMs, Text: m.Text, Item: int(m.Item), Side: m.Side, Line: int(m.Line)})
+		c := Comment{User: user, AtMs: m.AtMs, Text: m.Text, Item: int(m.Item), Side: m.Side, Line: int(m.Line)}
+		if at := m.Earlier; at != nil {
+			c.Earlier = Place{Item: int(at.Item), Side: at.Side, Line: int(at.Line), Updates: at.Updates}
+		}
+		next.Comments = append(slices.Clip(r.Comments), c)
 	case ActApprove, ActReject:
 		if r.IsAuthor(user) || user == "" {
 			return nil, fault.New(fault.Denied, "request %d must be reviewed by a user other than its author %s", r.ID, r.Author).WithCode(CodeAuthor)

@@ -143,6 +143,24 @@ type Comment struct {
 	Item int    `json:"item,omitzero"`
 	Side string `json:"side,omitzero"`
 	Line int    `json:"line,omitzero"`
+	// Earlier replaces Item, Side and Line after an update, which may have moved the line.
+	Earlier Place `json:"earlier,omitzero"`
+}
+
+// Place is where a comment was typed: its Item, Side and Line, in the request as it was after a number of updates.
+type Place struct {
+	Item    int    `json:"item"`
+	Side    string `json:"side,omitzero"`
+	Line    int    `json:"line,omitzero"`
+	Updates uint32 `json:"updates,omitzero"`
+}
+
+// PlaceOf returns the place of a comment on r. It is zero for a comment on the whole request.
+func (r *Request) PlaceOf(c Comment) Place {
+	if c.Item == 0 {
+		return c.Earlier
+	}
+	return Place{Item: c.Item, Side: c.Side, Line: c.Line, Updates: r.Updates}
 }
 
 // IsAuthor reports whether user is the author of the request. It ignores case, because LDAP directories do. It also

@@ -1,7 +1,9 @@
 package review
 
 import (
+	"cmp"
 	"context"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -182,6 +184,8 @@ type Action struct {
 	Item int
 	Side string
 	Line int
+	// Earlier is Comment.Earlier, for a comment that was typed before the latest update.
+	Earlier Place
 	// PublishMs is the scheduled publish time. Only ActSchedule uses it.
 	PublishMs int64
 	// Set is the ID of the change set of ActPublished. Canary is the name of the canary; only Guard uses it.
@@ -230,8 +234,8 @@ func (s *Service) Act(ctx context.Context, by Actor, id uint64, a Action) (*Requ
 		if strings.TrimSpace(a.Text) == "" {
 			return nil, fault.New(fault.Invalid, "the comment is empty")
 		}
-		if a.Item < 0 || a.Item > len(r.Items) || a.Line < 0 || a.Line > 0 && (a.Item == 0 || a.Side != SideOld && a.Side != SideNew) {
-			return nil, fault.New(fault.Invalid, "the request has no line %d in configuration %d, side %.10q", a.Line, a.Item, a.Side)
+		if err := cmp.Or(r.checkPlace(Place{Item: a.Item, Side: a.Side, Line: a.Line}), r.checkPlace(a.Earlier)); err != nil {
+			return nil, err
 		}
 		if len(r.Comments) >= MaxComments {
 			return nil, fault.New(fault.Limited, "limit of %d comments reached", MaxComments)
@@ -241,11 +245,24 @@ func (s *Service) Act(ctx context.Context, by Actor, id uint64, a Action) (*Requ
 	return out.Request, err
 }
 
+func (r *Request) checkPlace(at Place) error {
+	hasItem := at.Item >= 0 && at.Item <= len(r.Items) && at.Updates <= r.Updates
+	hasSide := at.Item > 0 && (at.Side == SideOld || at.Side == SideNew)
+	hasLine := at.Line == 0 || hasSide && at.Line > 0 && at.Line <= math.MaxInt32
+	if !hasItem || !hasLine {
+		return fault.New(fault.Invalid, "the request has no line %d in configuration %d, side %.10q", at.Line, at.Item, at.Side)
+	}
+	return nil
+}
+
 func (s *Service) actCommand(by Actor, id uint64, a Action) *reviewpb.Act {
 	m := &reviewpb.Act{
 		Id: id, Action: a.Name, Text: a.Text, Item: int32(a.Item), Side: a.Side, Line: int32(a.Line), PublishMs: a.PublishMs, Set: a.Set, //nolint:gosec // Act checks them
 		Actor: by.pb(), AtMs: clock.Millis(s.clock), Numbered: true, Updates: a.Updates,
 		Unschedule: a.Unschedule,
+	}
+	if at := a.Earlier; at.Item != 0 {
+		m.Earlier = &reviewpb.Place{Item: int32(at.Item), Side: at.Side, Line: int32(at.Line), Updates: at.Updates} //nolint:gosec // as above
 	}
 	// Nodes of the previous release can't check this. While one is a member, only the caller's own comparison applies.
 	if a.IfUpdates && journal.CanUse(s.journal, "nacre.review.Act.if_updates") {

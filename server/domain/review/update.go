@@ -17,6 +17,7 @@ func (s *Service) Update(ctx context.Context, by Actor, r *Request, items []Item
 	if err == nil {
 		_, err = s.submit(ctx, KindUpdate, &reviewpb.Update{
 			Id: r.ID, Items: itemsPB(items), Content: stored, ContentKey: key, Updates: r.Updates, Actor: by.pb(), AtMs: clock.Millis(s.clock), Numbered: true,
+			KeepsPlaces: true,
 		})
 	}
 	return err
@@ -36,6 +37,9 @@ func (s *State) update(m *reviewpb.Update) (Outcome, []journal.Change) {
 	next.Items, next.Updates, next.Comments = itemsOf(m.Items), r.Updates+1, slices.Clone(r.Comments)
 	for i := range next.Comments { // their lines may have moved
 		if c := &next.Comments[i]; c.Item > 0 && c.Item <= len(r.Items) && r.Items[c.Item-1] != next.Items[c.Item-1] {
+			if m.KeepsPlaces {
+				c.Earlier = r.PlaceOf(*c)
+			}
 			c.Item, c.Side, c.Line = 0, "", 0
 		}
 	}

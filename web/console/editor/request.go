@@ -4,6 +4,7 @@ package editor
 // It saves no draft, because the user's draft of the configuration is another change.
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/gofiber/fiber/v2"
@@ -18,6 +19,7 @@ import (
 	"github.com/nacre-server/nacre/views/publish"
 	"github.com/nacre-server/nacre/views/requests"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/configview"
 	"github.com/nacre-server/nacre/web/console/page/confirm"
 	"github.com/nacre-server/nacre/web/console/page/review"
 )
@@ -163,11 +165,32 @@ func (v *view) addRequest(m *edit.Model, wk *form) {
 	m.Back, m.BackText, m.ReviewText = page.RequestURL(e.id), w.BackToRequest, w.ReviewChanges
 	m.Hidden = append(append(m.Hidden, e.fields()...), e.choices...)
 	m.NewDraftURL = ""
+	if e.text != nil {
+		v.addComments(m, e.text.Request)
+	}
 	if wk.hasRequestedSecrets() {
 		m.Notes = append(m.Notes, w.RequestedSecrets)
 	}
 	if e.isForSome() && wk.gray == "" {
 		m.Hidden = append(m.Hidden, wk.attributeFields(v.Words)...)
+	}
+}
+
+// addComments shows what users have said about a request, newest first.
+func (v *view) addComments(m *edit.Model, of *approval.Request) {
+	lines, _ := v.Ops.Requests.CommentedLines(v.Ctx.UserContext(), v.Caller(), of) // the typed text matters more than the quotes
+	comments := slices.Clone(of.Comments)
+	if of.Status == approval.Rejected && of.Reason != "" {
+		comments = append(comments, approval.Comment{User: of.Reviewer, AtMs: of.ReviewedMs, Text: of.Reason})
+	}
+	var list []requests.Entry
+	for _, c := range slices.Backward(comments) {
+		if c.User != "" {
+			list = append(list, configview.QuotedComment(v.Request, of, c, lines))
+		}
+	}
+	if list != nil {
+		m.Comments = requests.CommentsInEditor(i18n.Fill(requests.TextsIn(v.Words).CommentCount, v.Count(len(list))), list)
 	}
 }
 
@@ -183,7 +206,16 @@ func (v *view) showRequestReview(status int, r *review.Review, wk *form, problem
 	case e.text.IsRollout:
 		r.Updates.Way = publish.WayGuarded
 	}
+	hasPassed := !e.isClosed && of.PublishMs != 0 && of.PublishMs < v.Now.UnixMilli()
+	switch passed := i18n.Fill(w.TimePassed, v.Appointment(of.PublishMs)); {
+	case hasPassed && !of.Direct:
+		r.Files[0].Notes = append(r.Files[0].Notes, passed+" "+w.AfterTime)
+	case v.Ops.Requests.IsMissed(of):
+		r.Files[0].Notes = append(r.Files[0].Notes, passed+" "+w.AfterMissed)
+	}
 	switch {
+	case of.Direct && v.Ops.Requests.IsMissed(of):
+		r.Updates.Detail = w.PublishesNothing
 	case of.Direct:
 		r.Updates.Detail = i18n.Fill(w.KeepsTime, v.Appointment(of.PublishMs))
 	case of.Status != approval.Open:

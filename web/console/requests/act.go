@@ -62,14 +62,16 @@ func (v *view) act() error {
 	updates, noUpdates := v.NumberCondition("updates")
 	a := review.Action{Name: v.action(), Text: v.typed(fieldText), Updates: uint32(updates), IfUpdates: noUpdates == nil}
 	a.PublishMs = page.FormTime(v.Ctx, page.FieldPublishAt)
+	v.unsent = v.typedAtLines()
+	hasLineComments := len(v.unsent) > 0
 	if a.Name == doReveal {
 		return v.reveal(r)
 	}
-	if err := v.saveLineComment(r, a); err != nil {
+	if err := v.saveLineComments(r); err != nil {
 		return v.refuse(r.ID, err)
 	}
 	switch {
-	case a.Name == review.ActComment && a.Text == "" && !v.savedLine:
+	case a.Name == review.ActComment && a.Text == "" && !hasLineComments:
 		return v.render(fiber.StatusBadRequest, r, refusal{comment: w.CommentMissing})
 	case a.Name == review.ActComment, a.Name == doEdit: // they decide nothing, so they need no condition
 		a.IfUpdates = false
@@ -180,6 +182,8 @@ func (v *view) publishedText(r *review.Request) string {
 	switch {
 	case err == nil && last[0].Rollout != nil:
 		return w.StartedRollout
+	case err == nil && editsCanary(r, &last[0]):
+		return w.UpdatedCanary
 	case slices.ContainsFunc(r.Items, func(it review.Item) bool { return it.Gray == "" }):
 		return w.Published
 	default:

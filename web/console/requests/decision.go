@@ -3,7 +3,6 @@ package requests
 import (
 	"cmp"
 	"slices"
-	"strconv"
 
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops"
@@ -20,10 +19,9 @@ import (
 func (s *shown) addForm() {
 	s.m.Action = pathRequest
 	s.m.Hidden = append(s.placeFields(), [2]string{"updates", updatesOf(s.r)})
-	s.m.Comment = components.Field{
-		Name: fieldText, Label: s.w.Comment, Value: s.Ctx.FormValue(fieldText), Error: s.refusal.comment,
-		MaxLength: strconv.Itoa(review.MaxText),
-	}
+	s.m.Comment = s.commentField(fieldText, s.w.Comment)
+	s.m.Comment.Error = s.refusal.comment
+	s.addUnsent()
 	if !s.r.Status.IsClosed() {
 		s.m.Comment.Placeholder = s.w.Optional
 	}
@@ -93,7 +91,15 @@ func (s *shown) canaryWay(place string) reviewpage.Way {
 			way.Clients, way.Reach = reach, reach
 		}
 	}
+	if editsCanary(s.r, s.first) {
+		way.Action = reviewpage.In(s.Words, publish.TextsIn(s.Words).Update, place)
+	}
 	return way
+}
+
+// editsCanary reports whether p is the only change of a request, and replaces a running canary.
+func editsCanary(r *review.Request, p *ops.Proposal) bool {
+	return len(r.Items) == 1 && p.OfCanary != nil && p.Rollout == nil
 }
 
 func (s *shown) isStale() bool { return s.blockers.Changed != nil }
@@ -136,6 +142,9 @@ func (s *shown) addDecision(way *reviewpage.Way) {
 	case r.Status != review.Open:
 	case r.IsAuthor(s.User.Name):
 		s.m.Hints = slices.Insert(s.m.Hints, 0, s.w.NeedsOther)
+		if s.hasPassed() {
+			s.m.Hints = slices.Insert(s.m.Hints, 1, s.w.AskAnotherTime)
+		}
 	default:
 		s.m.Hints = slices.Insert(s.m.Hints, 0, s.w.NeedsWrite)
 	}
@@ -161,6 +170,8 @@ func (s *shown) offerApproval(way *reviewpage.Way) {
 		}[way.Kind]
 		if s.onlyDeletes() {
 			action = w.ApproveAndDelete
+		} else if editsCanary(s.r, s.first) {
+			action = w.ApproveCanaryEdit
 		}
 		clients := i18n.Fill(publish.DecisionTextsIn(s.Words).ClientsIn, way.Clients, way.Place)
 		s.m.Commit = commit("approve-publish", action, i18n.Fill(publish.DecisionTextsIn(s.Words).AtOnce, clients))
@@ -182,7 +193,7 @@ func (s *shown) offerUpdate() {
 		}
 	case isOwn || !r.Direct:
 		detail := s.w.MergesNewer
-		if now := s.Published(b.Changed[0]); len(b.Changed) == 1 && now != nil {
+		if now := s.Published(b.Changed[0].Key); len(b.Changed) == 1 && now != nil {
 			detail = i18n.Fill(s.w.MergesRevision, page.RevisionName(now.Revision))
 		}
 		s.m.Commit = commit(review.ActUpdate, s.w.Update, detail)

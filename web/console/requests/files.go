@@ -139,7 +139,7 @@ func (s *shown) addIntro(f *publish.File, i int, p *ops.Proposal) (err error) {
 	} else if p.StopsCanaries && it != nil && len(it.Grays) > 0 {
 		intro.Note = s.w.StopsCanaries
 	}
-	if p.OfCanary != nil {
+	if p.OfCanary != nil && !s.r.Status.IsClosed() {
 		intro.ToAll = s.compareWithPublished(i, p)
 	}
 	if len(s.r.Items) > 1 {

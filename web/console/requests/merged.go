@@ -62,26 +62,44 @@ func (s *shown) isOvertaken() bool {
 	return false
 }
 
-// whyStale returns a sentence for each reason why the request needs an update.
+// whyStale says why the request needs an update. For the first files, it names the keys and the users.
 func (s *shown) whyStale() string {
 	w, b := &s.w.Following, &s.blockers
 	texts := map[ops.StaleReason]string{
 		ops.StaleConflict: w.Conflict, ops.StaleNoKeys: w.NoKeys, ops.StaleDeleted: w.Deleted, ops.StaleVersion: w.OneVersion,
 		ops.StaleCanaryEnded: w.CanaryEnded, ops.StaleCanaryChanged: w.CanaryChanged, ops.StaleSecret: w.Secret,
 	}
+	var sentences []string
+	for _, stale := range b.Changed[:min(len(b.Changed), maxMergedFiles)] {
+		sentences = append(sentences, i18n.Fill(texts[stale.Reason], stale.Key.DataID))
+		if stale.Keys != nil {
+			sentences = append(sentences, i18n.Fill(w.SameKeys, s.someOf(stale.Keys)))
+		}
+		if stale.Users != nil {
+			sentences = append(sentences, i18n.Fill(w.ChangedBy, s.someOf(stale.Users)))
+		}
+	}
 	var order []ops.StaleReason
 	names := make(map[ops.StaleReason][]string)
-	for i, reason := range b.Reasons {
-		if names[reason] == nil {
-			order = append(order, reason)
+	for _, stale := range b.Changed[min(len(b.Changed), maxMergedFiles):] {
+		if names[stale.Reason] == nil {
+			order = append(order, stale.Reason)
 		}
-		names[reason] = append(names[reason], b.Changed[i].DataID)
+		names[stale.Reason] = append(names[stale.Reason], stale.Key.DataID)
 	}
-	var sentences []string
 	for _, reason := range order {
 		sentences = append(sentences, i18n.Fill(texts[reason], strings.Join(names[reason], ", ")))
 	}
 	return strings.Join(append(sentences, w.NeedsUpdate), " ")
+}
+
+// someOf lists the first names, and counts the others.
+func (s *shown) someOf(names []string) string {
+	const most = 5
+	if len(names) <= most {
+		return strings.Join(names, ", ")
+	}
+	return i18n.Fill(s.w.Following.AndMore, strings.Join(names[:most], ", "), s.Count(len(names)-most))
 }
 
 // compareWithPublished compares change i, which replaces a running canary, with the published version.

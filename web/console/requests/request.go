@@ -35,10 +35,12 @@ type shown struct {
 	isOutdated bool
 	// shownUpdates is the number of updates that the diffs of a refreshed page include.
 	shownUpdates uint64
-	mayEdit      bool
-	blockers     ops.Blockers
-	overlaps     *ops.OverlapFinder
-	refusal      refusal
+	// lineField is the name of the field for a comment that a diff has, "" for none.
+	lineField string
+	mayEdit   bool
+	blockers  ops.Blockers
+	overlaps  *ops.OverlapFinder
+	refusal   refusal
 }
 
 // refusal says why an action has failed: above the page, beside the comment, or beside the time.
@@ -116,8 +118,9 @@ func (s *shown) addState(clients *reviewpage.Review) (err error) {
 	r := s.r
 	target := publish.Namespace{Namespace: s.NamespaceItem(r.Namespace, s.NamespaceName(r.Namespace), page.PathConfigs)}
 	s.m.Sentence.Targets = []publish.Namespace{target}
-	s.addThread()
-	s.addAnswer()
+	if err := s.addThread(); err != nil {
+		return err
+	}
 	s.addForm()
 	if !r.Status.IsClosed() {
 		if s.blockers, err = s.Ops.Requests.Blockers(s.Ctx.UserContext(), s.Caller(), r.ID); err != nil {
@@ -125,6 +128,7 @@ func (s *shown) addState(clients *reviewpage.Review) (err error) {
 		}
 		s.m.Sentence.Impact = clients.Impact(clients.Files)
 	}
+	s.addAnswer()
 	s.addNotes()
 	s.addPlan()
 	if !r.Status.IsClosed() {
@@ -154,15 +158,19 @@ func (s *shown) addAnswer() {
 	if s.keys > 0 {
 		what = i18n.Fill(s.w.KeysOf, i18n.Fill(environments.TextsIn(s.Words).Keys, s.Count(s.keys)), what)
 	}
+	deletes, creates, changes := w.WillDelete, s.w.WillCreate, w.WillChange
+	if s.isBlocked() || s.isOvertaken() || s.hasPassed() {
+		deletes, creates, changes = s.w.WouldDelete, s.w.WouldCreate, s.w.WouldChange
+	}
 	switch {
 	case r.Status.IsClosed():
 		s.m.Sentence.Answer = what
 	case s.onlyDeletes():
-		s.m.Sentence.Answer = i18n.Fill(w.WillDelete, what)
+		s.m.Sentence.Answer = i18n.Fill(deletes, what)
 	case len(r.Items) == 1 && r.Items[0].Base == 0:
-		s.m.Sentence.Answer = i18n.Fill(s.w.WillCreate, what)
+		s.m.Sentence.Answer = i18n.Fill(creates, what)
 	default:
-		s.m.Sentence.Answer = i18n.Fill(w.WillChange, what)
+		s.m.Sentence.Answer = i18n.Fill(changes, what)
 	}
 }
 
@@ -186,7 +194,8 @@ func (s *shown) addReach(way *reviewpage.Way) {
 	if s.keepsTime() && !s.isOvertaken() {
 		m.Time.Plain = reviewpage.OnTime(s.Words, s.Appointment(s.r.PublishMs))
 	}
-	if s.m.When != nil {
+	// A time in the field must not pass for the one that the request has, and a refused time is no plan.
+	if s.m.When != nil && s.r.Status != review.Scheduled && s.refusal == (refusal{}) {
 		m.Time.Now, m.Time.Later = m.Time.Plain, reviewpage.OnTime(s.Words, publish.TimeSlot)
 	}
 }

@@ -35,8 +35,10 @@ func routes(r *page.Router) {
 
 type view struct {
 	*page.Request
-	// reveals means that the form asks for secrets, and savedLine that its comment on a line is saved.
-	reveals, savedLine bool
+	// reveals means that the form asks for secrets.
+	reveals bool
+	// unsent has the names of the form's fields with a comment on a line that isn't saved yet.
+	unsent []string
 }
 
 // Values of the query parameter "show". By default, the list shows the requests that the user can approve or, if

@@ -49,6 +49,9 @@ func (s *shown) addNotes() {
 	case r.Status.IsClosed():
 	case s.hasPassed():
 		note(w.TimePassed, s.Appointment(r.PublishMs))
+		if r.Status == review.Open {
+			m.Notes = append(m.Notes, w.AfterTime)
+		}
 	case s.isBlocked(), s.isOvertaken():
 		note(w.PlannedFor, s.Appointment(r.PublishMs))
 	case r.Status == review.Scheduled && s.first.Rollout != nil:

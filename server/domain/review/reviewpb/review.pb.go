@@ -390,6 +390,7 @@ type Act struct {
 	Dismisses     bool                   `protobuf:"varint,20,opt,name=dismisses,proto3" json:"dismisses,omitempty"`                        // set for the action dismiss, which nodes of the previous release don't know
 	Blocked       bool                   `protobuf:"varint,17,opt,name=blocked,proto3" json:"blocked,omitempty"`                            // has no effect; logged commands set it for the action blocked
 	IfUpdates     *uint32                `protobuf:"varint,30,opt,name=if_updates,json=ifUpdates,proto3,oneof" json:"if_updates,omitempty"` // the action fails unless the request was updated this often
+	Earlier       *Place                 `protobuf:"bytes,31,opt,name=earlier,proto3" json:"earlier,omitempty"`                             // comment: where it was typed, if the request was updated since
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -557,6 +558,82 @@ func (x *Act) GetIfUpdates() uint32 {
 	return 0
 }
 
+func (x *Act) GetEarlier() *Place {
+	if x != nil {
+		return x.Earlier
+	}
+	return nil
+}
+
+// Place is a line of a request, as the request was after a number of updates.
+type Place struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Item          int32                  `protobuf:"varint,1,opt,name=item,proto3" json:"item,omitempty"`
+	Side          string                 `protobuf:"bytes,2,opt,name=side,proto3" json:"side,omitempty"`
+	Line          int32                  `protobuf:"varint,3,opt,name=line,proto3" json:"line,omitempty"`
+	Updates       uint32                 `protobuf:"varint,4,opt,name=updates,proto3" json:"updates,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Place) Reset() {
+	*x = Place{}
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Place) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Place) ProtoMessage() {}
+
+func (x *Place) ProtoReflect() protoreflect.Message {
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Place.ProtoReflect.Descriptor instead.
+func (*Place) Descriptor() ([]byte, []int) {
+	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Place) GetItem() int32 {
+	if x != nil {
+		return x.Item
+	}
+	return 0
+}
+
+func (x *Place) GetSide() string {
+	if x != nil {
+		return x.Side
+	}
+	return ""
+}
+
+func (x *Place) GetLine() int32 {
+	if x != nil {
+		return x.Line
+	}
+	return 0
+}
+
+func (x *Place) GetUpdates() uint32 {
+	if x != nil {
+		return x.Updates
+	}
+	return 0
+}
+
 // Update replaces the changes of a request with ones that are based on newer versions, and clears its approval.
 type Update struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -567,14 +644,15 @@ type Update struct {
 	Updates       uint32                 `protobuf:"varint,5,opt,name=updates,proto3" json:"updates,omitempty"` // how often the request must have been updated before
 	Actor         *Actor                 `protobuf:"bytes,6,opt,name=actor,proto3" json:"actor,omitempty"`
 	AtMs          int64                  `protobuf:"varint,7,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
-	Numbered      bool                   `protobuf:"varint,8,opt,name=numbered,proto3" json:"numbered,omitempty"` // the action gets a step
+	Numbered      bool                   `protobuf:"varint,8,opt,name=numbered,proto3" json:"numbered,omitempty"`                          // the action gets a step
+	KeepsPlaces   bool                   `protobuf:"varint,9,opt,name=keeps_places,json=keepsPlaces,proto3" json:"keeps_places,omitempty"` // the comments on replaced changes remember where they were typed
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Update) Reset() {
 	*x = Update{}
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[5]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -586,7 +664,7 @@ func (x *Update) String() string {
 func (*Update) ProtoMessage() {}
 
 func (x *Update) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[5]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -599,7 +677,7 @@ func (x *Update) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Update.ProtoReflect.Descriptor instead.
 func (*Update) Descriptor() ([]byte, []int) {
-	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{5}
+	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Update) GetId() uint64 {
@@ -658,6 +736,13 @@ func (x *Update) GetNumbered() bool {
 	return false
 }
 
+func (x *Update) GetKeepsPlaces() bool {
+	if x != nil {
+		return x.KeepsPlaces
+	}
+	return false
+}
+
 // Policy says whether changes in a namespace require an approval.
 type Policy struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -672,7 +757,7 @@ type Policy struct {
 
 func (x *Policy) Reset() {
 	*x = Policy{}
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[6]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -684,7 +769,7 @@ func (x *Policy) String() string {
 func (*Policy) ProtoMessage() {}
 
 func (x *Policy) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[6]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -697,7 +782,7 @@ func (x *Policy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Policy.ProtoReflect.Descriptor instead.
 func (*Policy) Descriptor() ([]byte, []int) {
-	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{6}
+	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Policy) GetNamespace() string {
@@ -746,7 +831,7 @@ type Sweep struct {
 
 func (x *Sweep) Reset() {
 	*x = Sweep{}
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[7]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -758,7 +843,7 @@ func (x *Sweep) String() string {
 func (*Sweep) ProtoMessage() {}
 
 func (x *Sweep) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[7]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -771,7 +856,7 @@ func (x *Sweep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sweep.ProtoReflect.Descriptor instead.
 func (*Sweep) Descriptor() ([]byte, []int) {
-	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{7}
+	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Sweep) GetIds() []uint64 {
@@ -801,7 +886,7 @@ type Seal struct {
 
 func (x *Seal) Reset() {
 	*x = Seal{}
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[8]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -813,7 +898,7 @@ func (x *Seal) String() string {
 func (*Seal) ProtoMessage() {}
 
 func (x *Seal) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[8]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -826,7 +911,7 @@ func (x *Seal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seal.ProtoReflect.Descriptor instead.
 func (*Seal) Descriptor() ([]byte, []int) {
-	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{8}
+	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Seal) GetId() uint64 {
@@ -867,7 +952,7 @@ type Reserve struct {
 
 func (x *Reserve) Reset() {
 	*x = Reserve{}
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[9]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -879,7 +964,7 @@ func (x *Reserve) String() string {
 func (*Reserve) ProtoMessage() {}
 
 func (x *Reserve) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[9]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -892,7 +977,7 @@ func (x *Reserve) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reserve.ProtoReflect.Descriptor instead.
 func (*Reserve) Descriptor() ([]byte, []int) {
-	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{9}
+	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Reserve) GetLast() uint64 {
@@ -916,7 +1001,7 @@ type Adopt struct {
 
 func (x *Adopt) Reset() {
 	*x = Adopt{}
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[10]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -928,7 +1013,7 @@ func (x *Adopt) String() string {
 func (*Adopt) ProtoMessage() {}
 
 func (x *Adopt) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[10]
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -941,7 +1026,7 @@ func (x *Adopt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Adopt.ProtoReflect.Descriptor instead.
 func (*Adopt) Descriptor() ([]byte, []int) {
-	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{10}
+	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Adopt) GetId() uint64 {
@@ -1016,7 +1101,7 @@ const file_server_domain_review_reviewpb_review_proto_rawDesc = "" +
 	" \x01(\x03R\x04atMs\x12\x18\n" +
 	"\afollows\x18\x14 \x01(\x04R\afollows\x12\x13\n" +
 	"\x05if_id\x18\v \x01(\x04R\x04ifId\x12\x1a\n" +
-	"\bnumbered\x18\x0f \x01(\bR\bnumbered\"\x86\x04\n" +
+	"\bnumbered\x18\x0f \x01(\bR\bnumbered\"\xb5\x04\n" +
 	"\x03Act\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x16\n" +
 	"\x06action\x18\x02 \x01(\tR\x06action\x12\x12\n" +
@@ -1042,8 +1127,14 @@ const file_server_domain_review_reviewpb_review_proto_rawDesc = "" +
 	"\tdismisses\x18\x14 \x01(\bR\tdismisses\x12\x18\n" +
 	"\ablocked\x18\x11 \x01(\bR\ablocked\x12\"\n" +
 	"\n" +
-	"if_updates\x18\x1e \x01(\rH\x00R\tifUpdates\x88\x01\x01B\r\n" +
-	"\v_if_updates\"\xf3\x01\n" +
+	"if_updates\x18\x1e \x01(\rH\x00R\tifUpdates\x88\x01\x01\x12-\n" +
+	"\aearlier\x18\x1f \x01(\v2\x13.nacre.review.PlaceR\aearlierB\r\n" +
+	"\v_if_updates\"]\n" +
+	"\x05Place\x12\x12\n" +
+	"\x04item\x18\x01 \x01(\x05R\x04item\x12\x12\n" +
+	"\x04side\x18\x02 \x01(\tR\x04side\x12\x12\n" +
+	"\x04line\x18\x03 \x01(\x05R\x04line\x12\x18\n" +
+	"\aupdates\x18\x04 \x01(\rR\aupdates\"\x96\x02\n" +
 	"\x06Update\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05items\x18\x02 \x03(\v2\x12.nacre.review.ItemR\x05items\x12\x18\n" +
@@ -1053,7 +1144,8 @@ const file_server_domain_review_reviewpb_review_proto_rawDesc = "" +
 	"\aupdates\x18\x05 \x01(\rR\aupdates\x12)\n" +
 	"\x05actor\x18\x06 \x01(\v2\x13.nacre.review.ActorR\x05actor\x12\x13\n" +
 	"\x05at_ms\x18\a \x01(\x03R\x04atMs\x12\x1a\n" +
-	"\bnumbered\x18\b \x01(\bR\bnumbered\"\x9a\x01\n" +
+	"\bnumbered\x18\b \x01(\bR\bnumbered\x12!\n" +
+	"\fkeeps_places\x18\t \x01(\bR\vkeepsPlaces\"\x9a\x01\n" +
 	"\x06Policy\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x1a\n" +
 	"\brequired\x18\x02 \x01(\bR\brequired\x12)\n" +
@@ -1091,34 +1183,36 @@ func file_server_domain_review_reviewpb_review_proto_rawDescGZIP() []byte {
 	return file_server_domain_review_reviewpb_review_proto_rawDescData
 }
 
-var file_server_domain_review_reviewpb_review_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
+var file_server_domain_review_reviewpb_review_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
 var file_server_domain_review_reviewpb_review_proto_goTypes = []any{
 	(*Actor)(nil),     // 0: nacre.review.Actor
 	(*Authority)(nil), // 1: nacre.review.Authority
 	(*Item)(nil),      // 2: nacre.review.Item
 	(*Open)(nil),      // 3: nacre.review.Open
 	(*Act)(nil),       // 4: nacre.review.Act
-	(*Update)(nil),    // 5: nacre.review.Update
-	(*Policy)(nil),    // 6: nacre.review.Policy
-	(*Sweep)(nil),     // 7: nacre.review.Sweep
-	(*Seal)(nil),      // 8: nacre.review.Seal
-	(*Reserve)(nil),   // 9: nacre.review.Reserve
-	(*Adopt)(nil),     // 10: nacre.review.Adopt
+	(*Place)(nil),     // 5: nacre.review.Place
+	(*Update)(nil),    // 6: nacre.review.Update
+	(*Policy)(nil),    // 7: nacre.review.Policy
+	(*Sweep)(nil),     // 8: nacre.review.Sweep
+	(*Seal)(nil),      // 9: nacre.review.Seal
+	(*Reserve)(nil),   // 10: nacre.review.Reserve
+	(*Adopt)(nil),     // 11: nacre.review.Adopt
 }
 var file_server_domain_review_reviewpb_review_proto_depIdxs = []int32{
 	1, // 0: nacre.review.Actor.authority:type_name -> nacre.review.Authority
 	2, // 1: nacre.review.Open.items:type_name -> nacre.review.Item
 	0, // 2: nacre.review.Open.actor:type_name -> nacre.review.Actor
 	0, // 3: nacre.review.Act.actor:type_name -> nacre.review.Actor
-	2, // 4: nacre.review.Update.items:type_name -> nacre.review.Item
-	0, // 5: nacre.review.Update.actor:type_name -> nacre.review.Actor
-	0, // 6: nacre.review.Policy.actor:type_name -> nacre.review.Actor
-	0, // 7: nacre.review.Adopt.actor:type_name -> nacre.review.Actor
-	8, // [8:8] is the sub-list for method output_type
-	8, // [8:8] is the sub-list for method input_type
-	8, // [8:8] is the sub-list for extension type_name
-	8, // [8:8] is the sub-list for extension extendee
-	0, // [0:8] is the sub-list for field type_name
+	5, // 4: nacre.review.Act.earlier:type_name -> nacre.review.Place
+	2, // 5: nacre.review.Update.items:type_name -> nacre.review.Item
+	0, // 6: nacre.review.Update.actor:type_name -> nacre.review.Actor
+	0, // 7: nacre.review.Policy.actor:type_name -> nacre.review.Actor
+	0, // 8: nacre.review.Adopt.actor:type_name -> nacre.review.Actor
+	9, // [9:9] is the sub-list for method output_type
+	9, // [9:9] is the sub-list for method input_type
+	9, // [9:9] is the sub-list for extension type_name
+	9, // [9:9] is the sub-list for extension extendee
+	0, // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_server_domain_review_reviewpb_review_proto_init() }
@@ -1133,7 +1227,7 @@ func file_server_domain_review_reviewpb_review_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_server_domain_review_reviewpb_review_proto_rawDesc), len(file_server_domain_review_reviewpb_review_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   11,
+			NumMessages:   12,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
