@@ -3,7 +3,6 @@ package ops
 import (
 	"bytes"
 
-	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -17,7 +16,7 @@ func (l Lens) Secrets(of Content) ([]byte, []config.Secret) {
 	if !l.covers(of) {
 		l = Lens{}
 	}
-	text, parsed := l.open(of), new(format.Contents)
+	text, parsed := l.open(of), orNew(of.v.parsed)
 	if !mask.Has(of.Using(parsed).MaskedToRead()) { // This result is cached, so a text without secrets is searched only once.
 		return text, nil
 	}

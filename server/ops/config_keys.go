@@ -6,6 +6,7 @@ import (
 	"context"
 	"slices"
 	"strconv"
+	"sync"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -166,7 +167,7 @@ func (o Configs) editKeysOnce(ctx context.Context, c Caller, kc *KeyChange) (Key
 	}
 	before := outline.Content()
 	r := KeyResult{Result: Result{Revision: now.Revision(), MD5: c.md5Of(now), Existed: true}}
-	r.Edits, err = o.applyEdits(outline, kc.Edits)
+	r.Edits, err = o.applyEdits(outline, withHiddenQuotes(c, now, outline, kc.Edits))
 	if err != nil {
 		return KeyResult{}, keyFault(kc.Key, err)
 	}
@@ -208,6 +209,26 @@ func (o Configs) applyEdits(outline *format.Outline, edits []format.Edit) ([]for
 		return nil, fault.New(fault.Invalid, "the change has %d keys, must have 1 to %d for a content of this size", len(edits), most)
 	}
 	return outline.ApplyAll(edits)
+}
+
+// withHiddenQuotes returns edits that keep the quotes of the secrets that they replace in a masked outline. In YAML, a placeholder
+// stands for the quotes, too. They tell something about the secret, so only callers who may read it keep them.
+func withHiddenQuotes(c Caller, now Content, masked *format.Outline, edits []format.Edit) []format.Edit {
+	if now.keyType() != format.YAML || !c.reads(now.v.key) || !mask.Has(masked.Content()) {
+		return edits
+	}
+	edits = slices.Clone(edits)
+	unmasked := sync.OnceValues(func() (*format.Outline, error) { return now.v.parsed.Of(format.YAML, now.clear()).NewOutline() })
+	for i, edit := range edits {
+		if shown, _ := masked.Get(edit.Key); edit.Remove || !mask.Has([]byte(shown.Text)) {
+			continue
+		}
+		if outline, err := unmasked(); err == nil {
+			secret, _ := outline.Get(edit.Key) // without a value, there are no quotes to keep
+			edits[i].Quote = secret.Quote
+		}
+	}
+	return edits
 }
 
 // uncoversSecret reports whether edits take away what hides another value, such as its name or an alias. Even a caller who

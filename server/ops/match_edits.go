@@ -34,6 +34,9 @@ type MatchEdit struct {
 	// Changed is the number of matches that change, and Skipped has the others.
 	Changed int
 	Skipped []SkippedMatch
+	// Affected has the paths of all keys whose value changes, selected or not. It is nil unless the content has YAML aliases, which
+	// follow their anchors.
+	Affected map[string]bool
 }
 
 // SkippedMatch is a selected match that an action doesn't change.
@@ -74,6 +77,28 @@ func (e *MatchEdit) setContent(now Content, text []byte) {
 	ch := &e.Change
 	ch.Content, ch.Type, ch.IfRevision = text, now.v.typ, now.Revision()
 	ch.Keep = config.AllFields &^ config.FieldDataKey
+	if now.keyType() == format.YAML && mask.MayHaveAliases(text) {
+		e.followAliases(now.Masked(), text)
+	}
+}
+
+// followAliases sets Affected, and counts the skipped matches as changed whose value changes with that of an anchor.
+func (e *MatchEdit) followAliases(before, after []byte) {
+	was, _ := format.Flatten(format.YAML, mask.Plain(before)) // a content with errors has no values that could follow
+	now, _ := format.Flatten(format.YAML, mask.Plain(after))
+	values := make(map[string]string, len(was))
+	for _, p := range was {
+		values[p.Key] = p.Value
+	}
+	e.Affected = make(map[string]bool)
+	for _, p := range now {
+		if old, existed := values[p.Key]; existed && old != p.Value {
+			e.Affected[p.Key] = true
+		}
+	}
+	skipped := len(e.Skipped)
+	e.Skipped = slices.DeleteFunc(e.Skipped, func(m SkippedMatch) bool { return m.IsKey && m.Gray == "" && e.Affected[m.Path] })
+	e.Changed += skipped - len(e.Skipped)
 }
 
 // SetMatches returns the edit that gives the selected keys a value, without making it.
@@ -108,7 +133,7 @@ func (o Configs) editMatchedKeys(ctx context.Context, c Caller, s Selected, edit
 		return e, err
 	}
 	defer leave()
-	now, outline, err := o.outline(c, s.Key, nil)
+	now, outline, err := o.outline(c, s.Key, new(format.Contents))
 	if err != nil {
 		return e, err
 	}
@@ -118,6 +143,9 @@ func (o Configs) editMatchedKeys(ctx context.Context, c Caller, s Selected, edit
 	if edit.Remove {
 		slices.Reverse(hits) // removing an item of a list renumbers those after it
 	}
+	if !edit.Remove && mask.MayHaveAliases(outline.Content()) {
+		hits = aliasesLast(outline, hits)
+	}
 	edits := make([]format.Edit, len(hits))
 	for i, h := range hits {
 		edits[i] = edit
@@ -125,7 +153,7 @@ func (o Configs) editMatchedKeys(ctx context.Context, c Caller, s Selected, edit
 			return e, keyFault(s.Key, err)
 		}
 	}
-	done, err := o.applyEdits(outline, edits)
+	done, err := o.applyEdits(outline, withHiddenQuotes(c, now, outline, edits))
 	if err != nil {
 		return e, keyFault(s.Key, err)
 	}
@@ -146,9 +174,23 @@ func (o Configs) editMatchedKeys(ctx context.Context, c Caller, s Selected, edit
 	return e, nil
 }
 
+// aliasesLast orders matches so that an anchor is set before its aliases, which then have the value already, and stay aliases.
+func aliasesLast(outline *format.Outline, hits []search.Hit) []search.Hit {
+	var own, aliases []search.Hit
+	for _, h := range hits {
+		key, _ := outline.KeyAt(h.Path, h.Line) // the edit reports a key that can't be found
+		if value, _ := outline.Get(key); value.IsAlias {
+			aliases = append(aliases, h)
+		} else {
+			own = append(own, h)
+		}
+	}
+	return append(own, aliases...)
+}
+
 // ReplaceInMatches returns the edit that replaces a text in the selected matches, without making it. Like a search, it ignores case,
-// and looks neither at hidden values nor at their placeholders.
-func (o Configs) ReplaceInMatches(c Caller, s Selected, find, with string) (MatchEdit, error) {
+// and looks neither at hidden values nor at their placeholders. The texts that it parses are added to `parsed`, for the next steps.
+func (o Configs) ReplaceInMatches(c Caller, s Selected, find, with string, parsed *format.Contents) (MatchEdit, error) {
 	e, hits, err := o.startEdit(c, s)
 	if err != nil || len(hits) == 0 {
 		return e, err
@@ -160,7 +202,7 @@ func (o Configs) ReplaceInMatches(c Caller, s Selected, find, with string) (Matc
 	if stored.Opaque() {
 		return e, fault.New(fault.Invalid, "%s was encrypted by a client, so only that client can change it", s.Key.DataID)
 	}
-	now := o.formalContent(stored)
+	now := o.formalContent(stored).Using(parsed)
 	masked := now.Masked()
 	blank := mask.Blank(masked)
 	slices.SortStableFunc(hits, func(a, b search.Hit) int { return cmp.Compare(a.Start, b.Start) })

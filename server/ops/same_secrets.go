@@ -72,17 +72,29 @@ type keyOfConfig struct {
 func (o Configs) selectedSecrets(c Caller, selected []Selected) (secrets map[string]bool, isSelected map[keyOfConfig]bool) {
 	secrets, isSelected = make(map[string]bool), make(map[keyOfConfig]bool)
 	for _, s := range selected {
-		isHidden := make(map[string]bool)
+		isHidden, hasAlias := make(map[string]bool), false
 		for _, h := range s.Hits {
 			if h.IsKey && h.Gray == "" {
 				isSelected[keyOfConfig{s.Key, h.Path}] = true
+				hasAlias = hasAlias || strings.HasPrefix(h.Value, "*")
 				if mask.Has([]byte(h.Value)) {
 					isHidden[h.Path] = true
 				}
 			}
 		}
 		now := o.current(s.Key, "")
-		if len(isHidden) == 0 || now.v == nil || !c.reads(s.Key) {
+		if now.v == nil || !c.reads(s.Key) {
+			continue
+		}
+		if hasAlias { // its match shows the name of the anchor instead of the value
+			shown, _ := format.Flatten(now.keyType(), now.MaskedToRead())
+			for _, p := range shown {
+				if isSelected[keyOfConfig{s.Key, p.Key}] && mask.Has([]byte(p.Value)) {
+					isHidden[p.Key] = true
+				}
+			}
+		}
+		if len(isHidden) == 0 {
 			continue
 		}
 		pairs, _ := format.Flatten(now.keyType(), now.clear()) // no key of a content with errors can be set

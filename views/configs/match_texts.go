@@ -8,6 +8,7 @@ type MatchTexts struct {
 	Column                      string
 	Matches, Configs            string // number
 	Found, FoundAtLeast, Chosen string // Matches, Configs
+	ChosenStale, AlsoStale      string // number
 	FoundByName                 string // Found, number
 	More, SelectAll             string // number
 	SelectResult, AllSelected   string
@@ -25,7 +26,7 @@ type MatchTexts struct {
 	SelectedKeys                        string
 	SetDone, ReplaceDone, RemoveDone    string // Keys or Matches, Configs
 	Keys                                string // number
-	Unchanged                           string // number
+	Unchanged                           string // number, matches
 
 	SkipNoKey, SkipCanary, SkipSame, SkipNoText string // matches
 	SkippedIn                                   string // matches, data ID
@@ -43,6 +44,8 @@ var matchTexts = i18n.Add(&MatchTexts{
 	Selected:     "Matches selected: %s",
 	Unsearched:   "%s configuration{ wasn't|s weren't} searched, because the whole content is hidden:",
 	NoneSelected: "No matches selected.", Chosen: "You selected %s in %s.", DeleteConfigs: "Delete configurations",
+	ChosenStale: "You selected matches in %s configuration{ that has|s that have} changed since the search.",
+	AlsoStale:   "You also selected matches in %s configuration{ that has|s that have} changed since the search.",
 
 	SetValue: "Set value…", Replace: "Replace…", RemoveKey: "Remove key…",
 	SetTitle: "Set value", ReplaceTitle: "Replace text", RemoveTitle: "Remove key",
@@ -51,7 +54,7 @@ var matchTexts = i18n.Add(&MatchTexts{
 	Breaks: "Invalid after replacing, line %s: %s", Current: "%s: %s",
 	SetSummary: "Set %s", RemoveSummary: "Remove %s", SelectedKeys: "keys from a search",
 	SetDone: "Set %s in %s.", ReplaceDone: "Replaced %s in %s.", RemoveDone: "Removed %s from %s.",
-	Keys: "%s key{|s}", Unchanged: "%s selected match{ wasn't|es weren't} changed.",
+	Keys: "%s key{|s}", Unchanged: "%s selected match{ wasn't|es weren't} changed: %s.",
 
 	SkipNoKey:  "Not changed, because only single keys of YAML, properties, JSON and TOML can be edited: %s.",
 	SkipCanary: "Not changed, because only published versions are edited, and no canaries: %s.",
@@ -70,6 +73,7 @@ var matchTexts = i18n.Add(&MatchTexts{
 	Selected:     "已选择 %s 处匹配",
 	Unsearched:   "有 %s 个配置的内容整体隐藏，未被搜索：",
 	NoneSelected: "未选择匹配项。", Chosen: "已选择 %s，涉及 %s。", DeleteConfigs: "删除配置",
+	ChosenStale: "所选匹配项所在的 %s 个配置在搜索后已变更。", AlsoStale: "另有 %s 个所选配置在搜索后已变更。",
 
 	SetValue: "设置值…", Replace: "替换…", RemoveKey: "删除配置项…",
 	SetTitle: "设置值", ReplaceTitle: "替换文本", RemoveTitle: "删除配置项",
@@ -78,7 +82,7 @@ var matchTexts = i18n.Add(&MatchTexts{
 	Breaks: "替换后格式无效，第 %s 行：%s", Current: "%s：%s",
 	SetSummary: "设置 %s", RemoveSummary: "删除 %s", SelectedKeys: "搜索到的配置项",
 	SetDone: "已设置 %s，涉及 %s。", ReplaceDone: "已替换 %s，涉及 %s。", RemoveDone: "已删除 %s，涉及 %s。",
-	Keys: "%s 个配置项", Unchanged: "所选匹配项中有 %s 处未更改。",
+	Keys: "%s 个配置项", Unchanged: "所选匹配项中有 %s 处未更改：%s。",
 
 	SkipNoKey:  "只能编辑 YAML、properties、JSON 和 TOML 中的单个配置项，以下内容不会更改：%s。",
 	SkipCanary: "只编辑正式版本，灰度版本中的以下内容不会更改：%s。",

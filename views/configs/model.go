@@ -100,6 +100,8 @@ type Matches struct {
 type SameSecrets struct {
 	Title, Hint string
 	Keys        []SameSecret
+	// All is the button that shows the form again with all keys ticked. It is zero for a single key.
+	All Link
 }
 
 // SameSecret is one of these keys.

@@ -85,6 +85,8 @@ type File struct {
 	// Token is the value of the checkbox, "" for none.
 	Token   string
 	Checked bool
+	// Label returns with the form, so that a conflict can name a file that has left the review.
+	Label string
 	// Problem says why the file can't be written, and Fix leads to the page that helps. Skipped is for one that needn't be.
 	Problem string
 	Fix     components.Tab

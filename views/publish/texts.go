@@ -49,6 +49,7 @@ type Texts struct {
 	Promoted, Stopped, Widened                string // dataId
 	WidenExists                               string // clients
 	CanaryStale, CanaryNotFound, CanarySince  string
+	StaleFiles                                string // names
 	NotSteered                                string
 	CanaryHeading                             string // name
 
@@ -188,6 +189,7 @@ var english = Texts{
 	Reverted:             "Reverted changes",
 	NoneSelected:         "Select at least one configuration.",
 	Stale:                "The configurations or your input changed in the meantime. Nothing was published. Review the changes again.",
+	StaleFiles:           "These differ from your review: %s.",
 	Expired:              "This review has expired, or belongs to another session.",
 	AlreadyPublished:     "Already published",
 	AlreadyPublishedText: "This is the current version, revision %s.",
@@ -286,6 +288,7 @@ var chinese = Texts{
 	Reverted:             "将被撤销的变更",
 	NoneSelected:         "请至少选择一个配置。",
 	Stale:                "配置或您的输入在此期间已变更，未发布任何内容。请重新确认。",
+	StaleFiles:           "与预览不一致的配置：%s。",
 	Expired:              "此预览已过期，或属于其他会话。",
 	AlreadyPublished:     "已发布",
 	AlreadyPublishedText: "这就是当前版本（版本 %s）。",

@@ -125,8 +125,9 @@ func TestActionsReachExactlyTheSelectedMatches(t *testing.T) {
 		},
 		{
 			name: "replace in all but two", path: pathReplace, field: "except", picks: []int{0, 5}, inputs: []string{"every", "1", "find", "/db1"},
-			shows: []string{"isn't written there: a, list[0], list[2] in a.yml; line 2 in b.conf"}, says: "4 selected matches weren't changed.",
-			yaml: "# on db1\na: db1\nb: x:/\nlist:\n  - db1\n  - keep\n  - db1\n", conf: conf,
+			shows: []string{"isn't written there: a, list[0], list[2] in a.yml; line 2 in b.conf"},
+			says:  "4 selected matches weren't changed: a, list[0], list[2] in a.yml; line 2 in b.conf.",
+			yaml:  "# on db1\na: db1\nb: x:/\nlist:\n  - db1\n  - keep\n  - db1\n", conf: conf,
 		},
 		{
 			name: "set", path: pathSetValue, field: "match", picks: []int{0, 1, 2, 5}, inputs: []string{"value", "db1"},
@@ -154,9 +155,14 @@ func TestActionsReachExactlyTheSelectedMatches(t *testing.T) {
 	}
 
 	stale := s.post(pathRemoveKeys, list.form(pathList, "match", ids[1])).is(200, "a.yml has changed since the search")
+	stale.is(200, "You selected matches in 1 configuration that has changed")
 	if n := len(stale.boxes("take")); n != 0 {
 		t.Errorf("a match of an older version gives %d files to publish, want 0", n)
 	}
+	form := list.form(pathList, "match", ids[1])
+	_, current := matches()
+	form.Add("match", current[5])
+	s.post(pathRemoveKeys, form).is(200, "You selected 1 match in 1 configuration. You also selected matches in 1 configuration that has")
 }
 
 func TestWholeResultIsSelectedBeyondThePage(t *testing.T) {
@@ -178,7 +184,11 @@ func TestWholeResultIsSelectedBeyondThePage(t *testing.T) {
 
 	review := s.post(pathReplace, list.form(pathList, "every", "1", "find", "db1", "with", "db2"))
 	s.publishAll("dev", "late.txt", "db1")
-	s.post(pathReplace, review.form(pathReplace)).is(409, "Nothing was published", "late.txt")
+	review = s.post(pathReplace, review.form(pathReplace)).is(409, "Nothing was published", "differ from your review: late.txt · g.")
+	s.publishAll("dev", "late.txt", "db1 db1")
+	review = s.post(pathReplace, review.form(pathReplace)).is(409, "differ from your review: late.txt · g.")
+	s.publishAll("dev", "late.txt", "no match")
+	s.post(pathReplace, review.form(pathReplace)).is(409, "differ from your review: late.txt · g.")
 }
 
 func TestKeysWithTheSameSecretAreOfferedToThoseWhoMayReadIt(t *testing.T) {
@@ -196,11 +206,69 @@ func TestKeysWithTheSameSecretAreOfferedToThoseWhoMayReadIt(t *testing.T) {
 	review := anna.post(pathSetValue, form).is(200, "2 other keys hold the same secret", "2 other keys keep the old secret", "also in url.yml")
 	review.hides("bank.yml", "other.token", "Old-1")
 	form = review.form(pathSetValue, "value", "New-2")
+	all := anna.post(pathSetValue+"?refresh=1", review.form(pathSetValue, "value", "New-2", "also", "all"))
+	all.is(200, "Select all 2", "You selected 3 matches in 2 configurations.").hides("the old secret.")
+	if ticked := all.form(pathSetValue)["also"]; len(ticked) != 2 || len(form["also"]) != 0 {
+		t.Errorf("ticked keys = %v at first and %v after Select all, want none and 2", form["also"], ticked)
+	}
 	form["also"] = review.boxes("also")
 	unseen := anna.post(pathSetValue, form).is(409).hides("the old secret.")
 	anna.follow(anna.post(pathSetValue, unseen.form(pathSetValue))).says("Set 3 keys in 2 configurations.")
-	s.wantContent(t, keys[0], "db:\n  password: New-2\nflyway:\n  secret: New-2\n")
+	s.wantContent(t, keys[0], "db:\n  password: New-2\nflyway:\n  secret: 'New-2'\n")
 	s.wantContent(t, keys[1], "mq.token=New-2\nother.token=Old-12\n")
+}
+
+func TestActionsKeepQuotesAndAliases(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	const secrets = "a:\n  password: &pw \"%s\"\nb:\n  password: *pw\n"
+	const block = "a: &all\n  password: '%s'\nb: *all\nc:\n  <<: *all\n"
+	const hosts = "a: &host %s\nb: *host\n"
+	for i, c := range []struct {
+		name, content, old, search, value, says string
+		replaces, ticksAll                      bool
+	}{
+		{name: "string like a number", content: "port: \"%s\"\n", old: "1", search: "key:port", value: "123", says: "Set 1 key"},
+		{name: "string like a boolean", content: "mode: '%s'\n", old: "x", search: "key:mode", value: "true", says: "Set 1 key"},
+		{name: "secret like a number", content: "password: '%s'\n", old: "Old-0", search: "key:password", value: "123", says: "Set 1 key"},
+		{name: "anchor and alias", content: secrets, old: "Old-1", search: "key:password", value: "New-1", says: "Set 2 keys"},
+		{name: "only the anchor", content: secrets, old: "Old-2", search: "key:a.password", value: "New-2", says: "Set 1 key"},
+		{name: "alias first", content: secrets, old: "Old-3", search: "key:b.password", value: "New-3", says: "Set 2 keys", ticksAll: true},
+		{name: "block", content: block, old: "Old-4", search: "key:c.password", value: "New-4", says: "Set 3 keys", ticksAll: true},
+		{name: "replace", content: hosts, old: "db1", search: "value:db1", value: "db2", says: "Replaced 2 matches", replaces: true},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			keys := s.publishAll("public", fmt.Sprintf("%d.yml", i), fmt.Sprintf(c.content, c.old))
+			form, path := searched(c.search, keys...), pathSetValue
+			if c.replaces {
+				path, form["find"], form["with"] = pathReplace, []string{c.old}, []string{c.value}
+			} else {
+				form.Set("value", c.value)
+			}
+			if c.ticksAll {
+				form.Set("also", "all")
+			}
+			review := s.post(path, form).is(200).hides("the old secret.", "Already as entered", "Not changed")
+			s.follow(s.post(path, review.form(path))).says(c.says).hides("selected match wasn", "selected matches weren")
+			s.wantContent(t, keys[0], fmt.Sprintf(c.content, c.value))
+		})
+	}
+}
+
+func TestRuleThatFollowsTheReviewRefusesTheReplacement(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	keys := s.publishAll("public", "a.yml", "port: 80\n", "b.yml", "port: 80\n")
+	form := searched("value:80", keys...)
+	form["find"], form["with"] = []string{"80"}, []string{"80800"}
+	review := s.post(pathReplace, form).is(200)
+	s.post(editRule, ruleForm("a.yml")).is(303)
+
+	refused := s.post(pathReplace, review.form(pathReplace)).is(400, "breaks the validation rule ports")
+	if n := len(refused.boxes("take")); n != 1 {
+		t.Errorf("the review offers %d files after the refusal, want only b.yml", n)
+	}
+	s.wantContent(t, keys[1], "port: 80\n")
 }
 
 func TestImportHasOneUndo(t *testing.T) {

@@ -21,6 +21,8 @@ type Edit struct {
 	// As is String, Number or Bool. Without it, a value keeps its kind: a Value of another kind is refused, unless it is a
 	// placeholder such as ${PORT}. A new value is a number or boolean if Value looks like one.
 	As Kind
+	// Quote is the quotation mark that a string gets, if it can. With 0, it keeps that of the old value.
+	Quote byte
 
 	// inMap means that a number in brackets in the new key, as in tenants[1001], is the key of a map rather than the index of a list.
 	inMap bool

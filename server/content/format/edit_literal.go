@@ -28,11 +28,11 @@ type literal struct {
 
 // literalOf returns the value of an edit. old is the value whose kind and quotes it takes, or nil.
 func (o *Outline) literalOf(edit Edit, old *entry) (literal, error) {
-	l := literal{kind: edit.As, text: edit.Value}
+	l := literal{kind: edit.As, text: edit.Value, quote: edit.Quote}
 	if old == nil {
 		old = new(entry)
-	} else if c := o.byteAt(old.from); c == '"' || c == '\'' {
-		l.quote = c
+	} else {
+		l.quote = cmp.Or(l.quote, o.quoteOf(old))
 	}
 	if lower := strings.ToLower(l.text); isBool(lower) && cmp.Or(l.kind, old.kind) == Bool {
 		l.text = lower
@@ -147,8 +147,7 @@ func (o *Outline) isNumber(text string) bool {
 
 // isTOMLDate reports whether an entry is a date or time of TOML, which are its only strings without quotes.
 func (o *Outline) isTOMLDate(e *entry) bool {
-	c := o.byteAt(e.from)
-	return o.typ == TOML && e.kind == String && c != '"' && c != '\''
+	return o.typ == TOML && e.kind == String && o.quoteOf(e) == 0
 }
 
 func isBool(text string) bool   { return text == "true" || text == "false" }

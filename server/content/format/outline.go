@@ -173,6 +173,10 @@ type Scalar struct {
 	// Text is a string without quotes and escapes, or any other value as it is written.
 	Text string
 	Line int
+	// Quote is the quotation mark around the value, 0 for none.
+	Quote byte
+	// IsAlias means that the value is written elsewhere, and reached through a YAML alias or merge key.
+	IsAlias bool
 	// Warning says if the content spells the key differently, "" otherwise.
 	Warning string
 }
@@ -187,11 +191,23 @@ func (o *Outline) Get(k Key) (Scalar, error) {
 	if len(found.exact) == 0 {
 		return Scalar{}, o.missing(k, found)
 	}
-	e := found.exact[0].resolved()
+	h := found.exact[0]
+	e := h.resolved()
 	if len(e.children) > 0 {
 		return Scalar{}, o.notSingle(k, e)
 	}
-	return Scalar{Kind: e.kind, Text: e.text(), Line: o.line(found.exact[0].start), Warning: o.matchWarning(k, found)}, nil
+	return Scalar{
+		Kind: e.kind, Text: e.text(), Line: o.line(h.start), Quote: o.quoteOf(e), IsAlias: h.alias != nil || h.via != nil,
+		Warning: o.matchWarning(k, found),
+	}, nil
+}
+
+// quoteOf returns the quotation mark with which the value of an entry starts, 0 for none.
+func (o *Outline) quoteOf(e *entry) byte {
+	if c := o.byteAt(e.from); c == '"' || c == '\'' {
+		return c
+	}
+	return 0
 }
 
 func emptySection(kind Kind) string {

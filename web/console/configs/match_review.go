@@ -26,6 +26,8 @@ const (
 	pathRemoveKeys = page.PathConfigs + "/remove-keys"
 	// maxNamed is the number of matches that a note names for each configuration.
 	maxNamed = 10
+	// maxNamedText is the number of characters with which a message names matches, so that its cookie has room for the undo.
+	maxNamedText = 200
 )
 
 func (v *view) matchActions() []configs.Link {
@@ -42,8 +44,8 @@ type matchReview struct {
 	w        *configs.MatchTexts
 	query    search.Query
 	selected []ops.Selected
-	// changed counts the matches that change in each configuration, and skipped names the others.
-	changed map[config.Key]int
+	// edits has the edits of the configurations that change, and skipped names the matches that don't.
+	edits   map[config.Key]ops.MatchEdit
 	skipped map[ops.SkipReason][]string
 }
 
@@ -64,7 +66,7 @@ func withMatches(serve func(*view, *matchReview) error) func(*view) error {
 		ctx, cancel := v.WithTimeout(v.Ctx.UserContext(), selectTimeout)
 		defer cancel()
 		r := &matchReview{view: v, w: configs.MatchTextsIn(v.Words), query: selection.Query}
-		r.changed, r.skipped = make(map[config.Key]int), make(map[ops.SkipReason][]string)
+		r.edits, r.skipped = make(map[config.Key]ops.MatchEdit), make(map[ops.SkipReason][]string)
 		if r.selected, err = v.Ops.Configs.SelectedMatches(ctx, v.Caller(), selection); err != nil {
 			return err
 		}
@@ -95,8 +97,7 @@ func (r *matchReview) start(unsearched []config.Key) {
 			r.Hidden = append(r.Hidden, [2]string{name, id})
 		}
 	}
-	files := i18n.Fill(r.w.Configs, v.Count(len(r.selected)))
-	r.Lead = i18n.Fill(r.w.Chosen, i18n.Fill(r.w.Matches, v.Count(r.countSelected())), files)
+	r.Lead = r.describeSelection()
 	if u := v.unsearched(unsearched); u != nil {
 		r.Notes = append(r.Notes, u.Text+" "+review.FirstNames(dataIDs(unsearched)))
 	}
@@ -110,11 +111,25 @@ func dataIDs(keys []config.Key) []string {
 	return names
 }
 
-func (r *matchReview) countSelected() (n int) {
+// describeSelection counts the selected matches, and separately the configurations whose matches are no longer known.
+func (r *matchReview) describeSelection() string {
+	matches, stale := 0, 0
 	for _, s := range r.selected {
-		n += len(s.Hits)
+		if s.IsStale {
+			stale++
+		} else {
+			matches += len(s.Hits)
+		}
 	}
-	return n
+	known := i18n.Fill(r.w.Matches, r.Count(matches))
+	files := i18n.Fill(r.w.Configs, r.Count(len(r.selected)-stale))
+	switch stale {
+	case 0:
+		return i18n.Fill(r.w.Chosen, known, files)
+	case len(r.selected):
+		return i18n.Fill(r.w.ChosenStale, r.Count(stale))
+	}
+	return i18n.Fill(r.w.Chosen, known, files) + " " + i18n.Fill(r.w.AlsoStale, r.Count(stale))
 }
 
 // tokenOf identifies the selected matches of a version, and the inputs that the user must have seen the result of.
@@ -135,7 +150,7 @@ func (r *matchReview) add(s ops.Selected, token string, edit ops.MatchEdit, err 
 	case edit.Changed == 0:
 		f.Skipped, f.State = true, components.State{Kind: "off", Text: r.w.NotChanged}
 	default:
-		r.changed[s.Key] = edit.Changed
+		r.edits[s.Key] = edit
 		f.Notes = []string{i18n.Fill(r.w.Matches, r.Count(edit.Changed))}
 	}
 	names := make(map[ops.SkipReason][]string)
@@ -216,20 +231,45 @@ func (r *matchReview) serve(done, unit string) error {
 			r.Notes = append(r.Notes, i18n.Fill(text, strings.Join(names, "; ")))
 		}
 	}
-	if err := r.Plan(); err != nil {
+	if err := r.PlanUnlessReviewed(); err != nil {
 		return err
 	}
 	return r.Serve(r.Together(func(written []review.File) (string, string) {
-		changed := 0
+		changed, isWritten := 0, make(map[config.Key]bool)
 		for i := range written {
-			changed += r.changed[written[i].Change.Key]
+			k := written[i].Change.Key
+			changed += r.edits[k].Changed
+			isWritten[k] = true
 		}
 		message := i18n.Fill(done, i18n.Fill(unit, r.Count(changed)), i18n.Fill(r.w.Configs, r.Count(len(written))))
-		if left := r.countSelected() - changed; left > 0 {
-			message += " " + i18n.Fill(r.w.Unchanged, r.Count(left))
+		if count, names := r.unchanged(isWritten); count > 0 {
+			message += " " + i18n.Fill(r.w.Unchanged, r.Count(count), excerpt.Shorten(names, maxNamedText))
 		}
 		return r.Back, message
 	}))
+}
+
+// unchanged counts and names the selected matches that are as before, now that some configurations were written.
+func (r *matchReview) unchanged(isWritten map[config.Key]bool) (count int, names string) {
+	var files []string
+	for _, s := range r.selected {
+		hits := s.Hits
+		if isWritten[s.Key] {
+			hits = nil
+			for _, m := range r.edits[s.Key].Skipped {
+				hits = append(hits, m.Hit)
+			}
+		}
+		var own []string
+		for i := range hits {
+			own = append(own, r.nameOf(&hits[i]))
+		}
+		if own != nil {
+			count += len(own)
+			files = append(files, i18n.Fill(r.w.SkippedIn, r.list(own), s.Key.DataID))
+		}
+	}
+	return count, strings.Join(files, "; ")
 }
 
 // removeKeys removes the selected keys.
@@ -267,13 +307,18 @@ func (v *view) replace(r *matchReview) error {
 		return r.Show(fiber.StatusOK, "")
 	}
 	hasSecrets := false
+	var carrier ops.Carrier
 	for _, s := range r.selected {
-		edit, err := v.Ops.Configs.ReplaceInMatches(v.Caller(), s, find, with)
+		parsed := new(format.Contents)
+		edit, err := v.Ops.Configs.ReplaceInMatches(v.Caller(), s, find, with, parsed)
+		if edit.Changed > 0 {
+			carrier.Attach(&edit.Change, parsed)
+		}
 		f := r.add(s, tokenOf(s, config.MD5(edit.Change.Content)), edit, err)
 		if e := v.Published(s.Key); e != nil {
 			hasSecrets = hasSecrets || e.Content.HasSecrets()
 			if f.CanBeWritten() {
-				f.Problem = v.breaks(e, edit.Change.Content)
+				f.Problem = v.breaks(e, edit.Change.Content, parsed)
 			}
 		}
 	}
@@ -285,8 +330,8 @@ func (v *view) replace(r *matchReview) error {
 
 // breaks returns the first error that the replacement causes in the content, "" for none. It also returns ""
 // if the published content already has errors.
-func (v *view) breaks(e *ops.Config, content []byte) string {
-	problems := textview.Problems(v.Request, nil, e.Type, e.Key, content)
+func (v *view) breaks(e *ops.Config, content []byte, parsed *format.Contents) string {
+	problems := textview.Problems(v.Request, parsed, e.Type, e.Key, content)
 	if !textview.HasErrors(problems) || textview.HasErrors(textview.Problems(v.Request, nil, e.Type, e.Key, e.Content.Masked())) {
 		return ""
 	}

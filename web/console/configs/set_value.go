@@ -5,12 +5,16 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/configs"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page/review"
 )
+
+// fieldAlso has the IDs of the ticked keys that hold the same secret, or alsoAll from the button that ticks them all.
+const fieldAlso, alsoAll = "also", "all"
 
 // setValue gives the selected keys one value. The review follows the value while the user types it.
 func (v *view) setValue(r *matchReview) error {
@@ -20,10 +24,11 @@ func (v *view) setValue(r *matchReview) error {
 	if r.onlyRedirects() {
 		return r.Show(fiber.StatusOK, "")
 	}
-	if err := v.offerSameSecrets(r); err != nil {
+	unticked, err := v.offerSameSecrets(r)
+	if err != nil {
 		return err
 	}
-	r.Summary = r.summary(r.w.SetSummary)
+	r.Lead, r.Summary = r.describeSelection(), r.summary(r.w.SetSummary)
 	for _, s := range r.selected {
 		if value == "" && !s.IsStale {
 			f := r.addWaiting(s)
@@ -33,6 +38,7 @@ func (v *view) setValue(r *matchReview) error {
 		edit, err := v.Ops.Configs.SetMatches(v.Ctx.UserContext(), v.Caller(), s, value)
 		r.add(s, tokenOf(s), edit, err)
 	}
+	r.noteOldSecrets(unticked)
 	switch {
 	case value != "":
 		return r.serve(r.w.SetDone, r.w.Keys)
@@ -42,17 +48,21 @@ func (v *view) setValue(r *matchReview) error {
 	return r.Show(fiber.StatusOK, "")
 }
 
-// offerSameSecrets offers the other keys that hold a selected secret, and selects those that the user has ticked.
-func (v *view) offerSameSecrets(r *matchReview) error {
+// offerSameSecrets offers the other keys that hold a selected secret, and selects those that the user has ticked. It returns the
+// paths of the others.
+func (v *view) offerSameSecrets(r *matchReview) (unticked map[config.Key][]string, _ error) {
 	ctx, cancel := v.WithTimeout(v.Ctx.UserContext(), selectTimeout)
 	defer cancel()
 	same, err := v.Ops.Configs.SameSecrets(ctx, v.Caller(), r.selected, r.query.Within)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	ticked := v.Values("also")
+	ticked := make(map[string]bool)
+	for _, id := range v.Values(fieldAlso) {
+		ticked[id] = true
+	}
 	choices := configs.SameSecrets{Hint: r.w.SameHint}
-	kept := 0
+	unticked = make(map[config.Key][]string)
 	for _, s := range same.Keys {
 		file := s.Key.DataID + " · " + s.Key.Group
 		if r.query.Within == "" {
@@ -62,21 +72,21 @@ func (v *view) offerSameSecrets(r *matchReview) error {
 		s.Hits = nil
 		for _, h := range all {
 			choice := configs.SameSecret{ID: review.Token(s.Key, h.Path), Key: h.Path, File: file}
-			if choice.Checked = slices.Contains(ticked, choice.ID); choice.Checked {
+			if choice.Checked = ticked[choice.ID] || ticked[alsoAll]; choice.Checked {
 				s.Hits = append(s.Hits, h)
 			} else {
-				kept++
+				unticked[s.Key] = append(unticked[s.Key], h.Path)
 			}
 			choices.Keys = append(choices.Keys, choice)
 		}
 		r.include(s)
 	}
+	if len(choices.Keys) > 1 {
+		choices.All = configs.Link{Text: i18n.Fill(r.w.SelectAll, v.Count(len(choices.Keys))), Href: r.RefreshURL()}
+	}
 	if len(choices.Keys) > 0 {
 		choices.Title = i18n.Fill(r.w.SameSecret, v.Count(len(choices.Keys)))
 		r.Choices = configs.SameSecretChoices(choices)
-	}
-	if kept > 0 {
-		r.Notes = append(r.Notes, i18n.Fill(r.w.KeepOld, v.Count(kept)))
 	}
 	if len(same.Others) > 0 {
 		r.Notes = append(r.Notes, i18n.Fill(r.w.SameElsewhere, r.list(dataIDs(same.Others))))
@@ -84,7 +94,22 @@ func (v *view) offerSameSecrets(r *matchReview) error {
 	if same.IsPartial {
 		r.Notes = append(r.Notes, r.w.SameIsPartial)
 	}
-	return nil
+	return unticked, nil
+}
+
+// noteOldSecrets counts the unticked keys, except for the YAML aliases that get the new value from their anchor.
+func (r *matchReview) noteOldSecrets(unticked map[config.Key][]string) {
+	kept := 0
+	for k, paths := range unticked {
+		for _, path := range paths {
+			if !r.edits[k].Affected[path] {
+				kept++
+			}
+		}
+	}
+	if kept > 0 {
+		r.Notes = append(r.Notes, i18n.Fill(r.w.KeepOld, r.Count(kept)))
+	}
 }
 
 // include adds keys to the selection.

@@ -39,10 +39,7 @@ func (r *Review) addFiles(m *publish.Model) error {
 	for i := range r.Files {
 		f := &r.Files[i]
 		f.DataID = cmp.Or(f.DataID, keys[i].DataID)
-		f.Group = keys[i].Group
-		if len(m.Targets) > 1 {
-			f.Group += " · " + r.NamespaceName(keys[i].Namespace)
-		}
+		f.Group, f.Label = r.groupAndLabel(f, len(m.Targets) > 1)
 		if f.Omitted {
 			continue
 		}
@@ -72,6 +69,16 @@ func (r *Review) addFiles(m *publish.Model) error {
 		m.Views = r.diffViews(m.Refresh)
 	}
 	return nil
+}
+
+// groupAndLabel returns the group of a file, with its namespace if the review has several, and the whole name of the file.
+func (r *Review) groupAndLabel(f *File, withNamespace bool) (group, label string) {
+	k := f.Change.Key
+	group = k.Group
+	if withNamespace {
+		group += " · " + r.NamespaceName(k.Namespace)
+	}
+	return group, cmp.Or(f.DataID, k.DataID) + " · " + group
 }
 
 func (r *Review) stateOf(f *File) components.State {

@@ -56,6 +56,8 @@ type Review struct {
 	Decision Decision
 	// missing has the nodes whose clients CountClients and Impact couldn't count.
 	missing []clusterquery.MissingNode
+	// isPlanPending means that PlanUnlessReviewed has left the plan to Show.
+	isPlanPending bool
 }
 
 // File is the change of one configuration. The review completes its view. It has a checkbox if it has a token, which
@@ -99,6 +101,19 @@ func (r *Review) Plan() error {
 	return nil
 }
 
+// PlanUnlessReviewed is like Plan, but plans nothing if the user confirms files that the review has shown as they are, and that are
+// written all or none: the write decides them again anyway. If it is refused, Show makes the plan. The tokens of a live review don't
+// include its input, so it is always planned.
+func (r *Review) PlanUnlessReviewed() error {
+	files, current := r.Selected()
+	isReviewed := current && r.IsConfirmed() && !r.Live
+	if isReviewed && !r.spreads(files) {
+		r.isPlanPending = true
+		return nil
+	}
+	return r.Plan()
+}
+
 // Show renders the review. `problem` is why its form was refused, "" for none. A browser that only asks for the review is
 // redirected to the review's address.
 func (r *Review) Show(status int, problem string) error {
@@ -110,8 +125,13 @@ func (r *Review) Show(status int, problem string) error {
 	if r.Redirects(status) {
 		return r.Redirect(r.Here())
 	}
+	if r.isPlanPending {
+		if err := r.Plan(); err != nil {
+			return err
+		}
+	}
 	r.readSelection()
-	m := publish.Model{Proposal: r.Proposal, Problem: problem, Refresh: page.AddQuery(cmp.Or(r.Address, r.Action), "refresh=1")}
+	m := publish.Model{Proposal: r.Proposal, Problem: problem, Refresh: r.RefreshURL()}
 	namespaces := namespacesOf(r.Files)
 	if len(namespaces) == 1 {
 		r.Namespace = namespaces[0]
@@ -139,6 +159,9 @@ func (r *Review) Show(status int, problem string) error {
 	}
 	return r.RenderStatus(status, publish.ReviewPage(m))
 }
+
+// RefreshURL returns the address to which the form is sent to show the review again.
+func (r *Review) RefreshURL() string { return page.AddQuery(cmp.Or(r.Address, r.Action), "refresh=1") }
 
 // Redirects reports whether Show only redirects, and needs no files.
 func (r *Review) Redirects(status int) bool {
@@ -172,9 +195,11 @@ func (r *Review) readSelection() {
 	}
 }
 
+// tokens returns the tokens in a field of the form, without the labels that follow them.
 func (r *Review) tokens(field string) map[string]bool {
 	set := make(map[string]bool)
-	for _, token := range r.Values(field) {
+	for _, value := range r.Values(field) {
+		token, _, _ := strings.Cut(value, " ")
 		set[token] = true
 	}
 	return set

@@ -2,6 +2,8 @@ package review
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 
 	"github.com/gofiber/fiber/v2"
 
@@ -53,7 +55,7 @@ func (r *Review) Selected() (files []File, current bool) {
 	taken := r.tokens("take")
 	for _, f := range r.Files {
 		switch {
-		case r.Live && f.Skipped && f.Problem == "": // the last input has left nothing to change
+		case r.hasNothingLeft(&f):
 			delete(taken, f.Token)
 		case !f.CanBeWritten():
 		case !seen[f.Token]:
@@ -67,7 +69,48 @@ func (r *Review) Selected() (files []File, current bool) {
 
 // ShowStale shows the review again because its changes are no longer those that the user has confirmed.
 func (r *Review) ShowStale() error {
-	return r.Show(fiber.StatusConflict, publish.TextsIn(r.Words).Stale)
+	w := publish.TextsIn(r.Words)
+	problem := w.Stale
+	if labels := r.differing(); labels != nil {
+		problem += " " + i18n.Fill(w.StaleFiles, FirstNames(labels))
+	}
+	return r.Show(fiber.StatusConflict, problem)
+}
+
+// differing returns the labels of the files with a checkbox that the user hasn't seen as they are now, of those that were published
+// during this request, and of the ticked ones that can no longer be written.
+func (r *Review) differing() (labels []string) {
+	seen, taken := r.tokens("seen"), r.tokens("take")
+	hasSeveralNamespaces := len(namespacesOf(r.Files)) > 1
+	for i := range r.Files {
+		f := &r.Files[i]
+		if f.Token == "" {
+			continue
+		}
+		if f.CanBeWritten() && (!seen[f.Token] || taken[f.Token] && r.isOvertaken(&f.Change)) {
+			_, label := r.groupAndLabel(f, hasSeveralNamespaces)
+			labels = append(labels, label)
+		}
+		if f.CanBeWritten() || r.hasNothingLeft(f) {
+			delete(taken, f.Token)
+		}
+	}
+	for _, value := range r.Values("seen") {
+		if token, label, _ := strings.Cut(value, " "); taken[token] && label != "" {
+			labels = append(labels, label)
+		}
+	}
+	slices.Sort(labels)
+	return slices.Compact(labels)
+}
+
+// hasNothingLeft reports whether the last input of a live review has left nothing to change in a file.
+func (r *Review) hasNothingLeft(f *File) bool { return r.Live && f.Skipped && f.Problem == "" }
+
+// isOvertaken reports whether a change is tied to a published version that is no longer the current one.
+func (r *Review) isOvertaken(ch *ops.Change) bool {
+	now := r.Published(ch.Key)
+	return ch.Gray == nil && ch.IfRevision != 0 && (now == nil || now.Revision != ch.IfRevision)
 }
 
 // CheckForm reads and validates the form that confirms a review. If the form is invalid, `problem` has the message for the
