@@ -30,6 +30,8 @@ type authority struct {
 	newFiles *newFiles
 	// reads has the readers of each namespace in which a file is deleted, so that the nodes are asked once.
 	reads map[string]*readRecord
+	// watches has the result of watchOf for these records, as the caller sees it.
+	watches map[string]*Watch
 }
 
 func byRequest(r *review.Request) authority { return authority{mode: modeRequest, request: r} }

@@ -1,9 +1,11 @@
 package ops
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/nacre-server/nacre/server/base/apprecords"
 	"github.com/nacre-server/nacre/server/content/format"
@@ -11,8 +13,8 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
-// KeysOf reads at most this many files and bytes.
-const maxKeyFiles, maxKeyBytes = 200, 128 << 10
+// KeysOf reads at most this many files, bytes and lines. Parsing takes about 4 µs for a line of YAML, and a page has 100 ms.
+const maxKeyFiles, maxKeyBytes, maxKeyLines = 200, 512 << 10, 20_000
 
 // KeyValue is what one file sets a key to.
 type KeyValue struct {
@@ -42,6 +44,8 @@ func (k *UsedKey) IsSetTwice() bool {
 type UsedKeys struct {
 	// Keys is sorted by name.
 	Keys []UsedKey
+	// Files has the files that set them.
+	Files []config.Key
 	// WithoutKeys has the files that are secret as a whole, invalid, or in a format without keys. TooLarge has those that exceed
 	// the limits.
 	WithoutKeys, TooLarge []config.Key
@@ -56,33 +60,31 @@ func (o Configs) KeysOf(c Caller, files []config.Key) (all UsedKeys) {
 		}
 	}
 	index := make(map[[2]string]int) // by namespace and property
-	read, bytes := 0, 0
+	var read, size, lines int
 	for _, e := range list {
-		if read == maxKeyFiles || bytes+e.Content.Size() > maxKeyBytes {
+		text, ownLines := e.Content.clear(), 0
+		fits := read < maxKeyFiles && size+len(text) <= maxKeyBytes
+		if fits && !e.Content.IsSecret() { // JSON may have all its keys in one line
+			ownLines = max(bytes.Count(text, []byte("\n")), bytes.Count(text, []byte(",")))
+		}
+		if !fits || lines+ownLines > maxKeyLines {
 			all.TooLarge = append(all.TooLarge, e.Key)
 			continue
 		}
-		read, bytes = read+1, bytes+e.Content.Size()
-		settings := e.settingsToRead()
-		if len(settings) == 0 {
+		read, size, lines = read+1, size+len(text), lines+ownLines
+		keys := o.d.fileKeys.of(e)
+		if len(keys) == 0 {
 			all.WithoutKeys = append(all.WithoutKeys, e.Key)
+			continue
 		}
-		for len(settings) > 0 {
-			first, name := settings[0], propertyOf(settings[0])
-			n := 1
-			for n < len(settings) && continuesList(first, settings[n]) {
-				n++
-			}
-			if name == "" { // what describes the file itself competes with nothing
-				name = withoutIndexes(first.Name) + " " + e.Key.String()
-			}
-			i, isKnown := index[[2]string{e.Key.Namespace, name}]
+		all.Files, all.Keys = append(all.Files, e.Key), slices.Grow(all.Keys, len(keys))
+		for _, k := range keys {
+			i, isKnown := index[[2]string{e.Key.Namespace, k.name}]
 			if !isKnown {
-				i, index[[2]string{e.Key.Namespace, name}] = len(all.Keys), len(all.Keys)
-				all.Keys = append(all.Keys, UsedKey{name: name})
+				i, index[[2]string{e.Key.Namespace, k.name}] = len(all.Keys), len(all.Keys)
+				all.Keys = append(all.Keys, UsedKey{name: k.name})
 			}
-			all.Keys[i].add(KeyValue{File: e, Key: withoutIndexes(first.Field), Profile: first.Profile, Value: joinItems(settings[:n])})
-			settings = settings[n:]
+			all.Keys[i].add(KeyValue{File: e, Key: k.key, Profile: k.profile, Value: k.value})
 		}
 	}
 	slices.SortFunc(all.Keys, func(a, b UsedKey) int {
@@ -94,13 +96,72 @@ func (o Configs) KeysOf(c Caller, files []config.Key) (all UsedKeys) {
 	return all
 }
 
-// settingsToRead is like Settings, with placeholders that have no references.
-func (e *Config) settingsToRead() []format.Setting {
+// fileKey is a key of one file. `name` is the same for all spellings, and `value` has its secrets hidden.
+type fileKey struct{ name, key, profile, value string }
+
+// maxCachedKeyBytes limits the memory of a keyCache.
+const maxCachedKeyBytes = 16 << 20
+
+// keyCache has the keys of the contents that were shown last, so that a filter or the next page parses nothing. The zero value is empty.
+type keyCache struct {
+	mu    sync.Mutex
+	files map[keyCacheID][]fileKey
+	bytes int
+}
+
+type keyCacheID struct {
+	key      config.Key
+	typ, md5 string
+}
+
+// of returns the keys of a published file, which must not be modified.
+func (c *keyCache) of(e *Config) []fileKey {
 	if e.Opaque || e.Content.IsSecret() {
 		return nil
 	}
-	all, _ := format.NewContent(e.Content.keyType(), e.Content.MaskedToRead()).Settings() // an invalid content has no keys
-	return all
+	id := keyCacheID{e.Key, e.Content.v.typ, e.Content.v.md5}
+	c.mu.Lock()
+	keys, isKnown := c.files[id]
+	c.mu.Unlock()
+	if isKnown {
+		return keys
+	}
+	keys = e.readKeys()
+	const overhead = 100
+	size := overhead + e.Content.Size()
+	for _, k := range keys {
+		size += overhead + len(k.name) + len(k.key) + len(k.value)
+	}
+	if size > maxCachedKeyBytes {
+		return keys
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.bytes += size; c.files == nil || c.bytes > maxCachedKeyBytes {
+		c.files, c.bytes = make(map[keyCacheID][]fileKey), size
+	}
+	c.files[id] = keys
+	return keys
+}
+
+func (e *Config) readKeys() []fileKey {
+	// The search for secrets has already parsed a text without any.
+	parsed := new(format.Contents)
+	settings, _ := parsed.Of(e.Content.keyType(), e.Content.Using(parsed).MaskedToRead()).Settings() // an invalid content has no keys
+	keys := make([]fileKey, 0, len(settings))
+	for len(settings) > 0 {
+		first, name := settings[0], propertyOf(settings[0])
+		n := 1
+		for n < len(settings) && continuesList(first, settings[n]) {
+			n++
+		}
+		if name == "" { // what describes the file itself competes with nothing
+			name = withoutIndexes(first.Name) + " " + e.Key.String()
+		}
+		keys = append(keys, fileKey{name: name, key: withoutIndexes(first.Field), profile: first.Profile, value: joinItems(settings[:n])})
+		settings = settings[n:]
+	}
+	return keys
 }
 
 // continuesList reports whether two settings are parts of the same list.

@@ -49,8 +49,9 @@ type Disturbance struct {
 	Addresses []string
 	// Missing are the nodes that did not respond. Their clients may be affected too, but are neither counted nor listed.
 	Missing []clusterquery.MissingNode
-	// Readers is set for OfReaders.
-	Readers []Reader
+	// Readers is set for OfReaders. If there are none, Unwatched has Watch.MustRestart.
+	Readers   []Reader
+	Unwatched []string
 }
 
 // DisturbedKind is a kind of change in progress.

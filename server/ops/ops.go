@@ -109,6 +109,7 @@ type Deps struct {
 	reveals   *reveals
 	bases     *baseCache
 	stale     *staleCache
+	fileKeys  *keyCache
 	keyQueues keyQueues
 	// requestQueue lets the new requests of this node take turns, so that they rarely refuse each other; see openOnce.
 	requestQueue queue
@@ -189,6 +190,7 @@ func New(deps Deps) *Ops {
 	d.keyQueues = newKeyQueues()
 	d.bases = new(baseCache)
 	d.stale = new(staleCache)
+	d.fileKeys = new(keyCache)
 	d.requestQueue = newQueue()
 	d.stageWords = new(resultCache[[]string])
 	d.firstFiles = new(resultCache[config.Key])

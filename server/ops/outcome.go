@@ -72,8 +72,9 @@ type Outcome struct {
 	Start   ChangeStart
 	// Left is Loss.Left. These clients aren't among the Clients.
 	Left int
-	// Readers are the applications that have read a file of a current change in the last 30 days, if that file has no clients.
-	// MayHaveReaders is Readers.IsPartial for these files.
+	// Readers are the applications that have read a file of a current change in the last 30 days, and don't subscribe to it.
+	// Of a file with clients, it has only the running applications that may lack the change. MayHaveReaders is Readers.IsPartial
+	// for the files without clients.
 	Readers        []Reader
 	MayHaveReaders bool
 
@@ -300,6 +301,9 @@ func (b *outcomeBatch) outcomes(ctx context.Context, parts []changeFiles) ([]Out
 			}
 			list[i].add(&x)
 			clients[i].add(&x, b.effects.Deliveries[f.last.Key])
+		}
+		for _, v := range files.unread {
+			clients[i].unsubscribed = append(clients[i].unsubscribed, v.Key)
 		}
 		list[i].Files += len(files.unread)
 		list[i].Failures = list[i].Failures.longestOfEach()

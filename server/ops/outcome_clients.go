@@ -8,6 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
+	"github.com/nacre-server/nacre/server/ops/readers"
 )
 
 // changeClients collects the files of a change that have clients, so that a client of several files can be counted once.
@@ -18,17 +19,21 @@ type changeClients struct {
 	// mostMissing is the largest number of disconnected clients of any one file.
 	lost        map[process.ID]bool
 	mostMissing int
-	// unsubscribed has the files of a current change that have no clients.
-	unsubscribed []config.Key
+	// unsubscribed has the files of a current change that have no clients, and subscribed those that have some.
+	unsubscribed, subscribed []config.Key
 }
 
 // add records the version and the disconnected clients of one file of the change, whose outcome is x.
 func (c *changeClients) add(x *Outcome, d *clusterquery.Delivery) {
+	isPublished := x.IsCurrent() && x.Last.GrayName == ""
 	if x.Clients+x.OnCanary == 0 {
-		if x.IsCurrent() && x.Last.GrayName == "" {
+		if isPublished {
 			c.unsubscribed = append(c.unsubscribed, x.Last.Key)
 		}
 		return
+	}
+	if isPublished {
+		c.subscribed = append(c.subscribed, x.Last.Key)
 	}
 	c.versions = append(c.versions, delivery.FileVersion{Key: x.Last.Key, Canary: x.Last.GrayName})
 	missing := x.Clients - d.Versions[x.Last.GrayName].Listeners
@@ -64,17 +69,23 @@ func (b *outcomeBatch) countClientsOnce(ctx context.Context, list []Outcome, cli
 	}
 }
 
-// addReaders adds the readers of the files without clients to the outcomes in `list`.
+// addReaders sets Outcome.Readers in `list`.
 func (b *outcomeBatch) addReaders(ctx context.Context, list []Outcome, clients []changeClients) {
 	var keys []config.Key
 	for _, c := range clients {
-		keys = append(keys, c.unsubscribed...)
+		keys = append(append(keys, c.unsubscribed...), c.subscribed...)
 	}
-	all := Clients(b.Outcomes).Readers(ctx, b.c, keys)
+	if len(keys) == 0 {
+		return
+	}
+	x := b.d.readRecordOf(ctx, readers.Filter{Keys: keys}) // an outcome has only files that the caller may view
 	for i, c := range clients {
 		var ofFiles []Readers
 		for _, k := range c.unsubscribed {
-			ofFiles = append(ofFiles, all[k])
+			ofFiles = append(ofFiles, x.of(k))
+		}
+		for _, k := range c.subscribed {
+			ofFiles = append(ofFiles, x.waitingFor(k))
 		}
 		joined := JoinReaders(ofFiles)
 		list[i].Readers, list[i].MayHaveReaders = joined.List, joined.IsPartial
@@ -95,6 +106,7 @@ func JoinReaders(files []Readers) (all Readers) {
 			}
 			x := &all.List[i]
 			x.Runs, x.HasCurrent = x.Runs || r.Runs, x.HasCurrent && r.HasCurrent
+			x.MayHaveOlder = x.HasCurrent && (x.MayHaveOlder || r.MayHaveOlder)
 			x.IdleDays, x.ReadMs = min(x.IdleDays, r.IdleDays), max(x.ReadMs, r.ReadMs)
 		}
 	}

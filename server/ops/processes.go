@@ -9,7 +9,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/process"
-	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
@@ -174,14 +173,11 @@ func (o Clients) group(c Caller, namespace string, all clusterquery.Connections)
 		x.role = roleOf(x.inScope)
 		usages[i] = x
 	}
-	tenant := func(x *clusterquery.Connection) string {
-		return cmp.Or(strings.TrimSpace(x.Tenant), resource.DefaultNamespace)
-	}
 	seesIdle := func(x *clusterquery.Connection) bool {
 		if configs == nil {
 			return true
 		}
-		return x.Transport == delivery.GRPC && c.May(auth.View, auth.Resource{Namespace: tenant(x), Kind: auth.Configs})
+		return x.Transport == delivery.GRPC && c.May(auth.View, auth.Resource{Namespace: tenantOf(x), Kind: auth.Configs})
 	}
 	visible := make([]*clusterquery.Connection, 0, len(all.List))
 	reported := make([]process.Connection, 0, len(all.List))
@@ -204,7 +200,7 @@ func (o Clients) group(c Caller, namespace string, all clusterquery.Connections)
 	for i, id := range process.Group(reported) {
 		x := visible[i]
 		u := &usages[x.Uses]
-		idleInScope := u.idle && (namespace == "" || namespace == tenant(x))
+		idleInScope := u.idle && (namespace == "" || namespace == tenantOf(x))
 		if isIdle(u.inScope) && !idleInScope {
 			continue
 		}

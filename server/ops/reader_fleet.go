@@ -14,6 +14,8 @@ import (
 
 // readerFleet implements readers.Fleet with the result of Clients.Processes.
 type readerFleet struct {
+	d      *Deps
+	answer func() ([]Process, []clusterquery.MissingNode)
 	byApp  func() map[string]*runningApp
 	byHost func() map[string][]*Process
 }
@@ -23,20 +25,29 @@ type runningApp struct {
 	files      map[config.Key]bool
 	namespaces map[string]bool
 	last       *Process
+	// oldestStartMs has the lowest Process.oldestStartMs in each namespace. The key is "" for processes that are in none.
+	oldestStartMs map[string]int64
 }
 
 // Fleet returns the clients that the caller may see, for the record of readers. It asks the nodes when it is first used.
 func (o Clients) Fleet(ctx context.Context, c Caller) readers.Fleet { return o.fleet(ctx, c) }
 
 func (o Clients) fleet(ctx context.Context, c Caller) readerFleet {
-	processes := sync.OnceValue(func() []Process {
-		list, _ := o.Processes(ctx, c, "")
-		return list
-	})
-	return readerFleet{
-		byApp:  sync.OnceValue(func() map[string]*runningApp { return runningApps(processes()) }),
-		byHost: sync.OnceValue(func() map[string][]*Process { return processesByHost(processes()) }),
-	}
+	f := readerFleet{d: o.d, answer: sync.OnceValues(func() ([]Process, []clusterquery.MissingNode) { return o.Processes(ctx, c, "") })}
+	f.byApp = sync.OnceValue(func() map[string]*runningApp { return runningApps(f.processes()) })
+	f.byHost = sync.OnceValue(func() map[string][]*Process { return processesByHost(f.processes()) })
+	return f
+}
+
+func (f readerFleet) processes() []Process {
+	list, _ := f.answer()
+	return list
+}
+
+// IsComplete implements readers.Fleet.
+func (f readerFleet) IsComplete() bool {
+	_, missing := f.answer()
+	return len(missing) == 0
 }
 
 func runningApps(list []Process) map[string]*runningApp {
@@ -45,9 +56,11 @@ func runningApps(list []Process) map[string]*runningApp {
 		p := &list[i]
 		a := apps[p.App]
 		if a == nil {
-			a = &runningApp{files: make(map[config.Key]bool), namespaces: make(map[string]bool)}
+			a = &runningApp{files: make(map[config.Key]bool), namespaces: make(map[string]bool), oldestStartMs: make(map[string]int64)}
 			apps[p.App] = a
-		} else if p.UsesSame(a.last) {
+		}
+		a.addStart(p)
+		if a.last != nil && p.UsesSame(a.last) {
 			continue
 		}
 		a.last = p
@@ -59,6 +72,19 @@ func runningApps(list []Process) map[string]*runningApp {
 		}
 	}
 	return apps
+}
+
+func (a *runningApp) addStart(p *Process) {
+	startMs, _ := p.oldestStartMs()
+	namespaces := p.namespaces()
+	if namespaces == nil {
+		namespaces = []string{""}
+	}
+	for _, namespace := range namespaces {
+		if ms, isKnown := a.oldestStartMs[namespace]; !isKnown || startMs < ms {
+			a.oldestStartMs[namespace] = startMs
+		}
+	}
 }
 
 func processesByHost(list []Process) map[string][]*Process {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/apprecords"
@@ -53,7 +54,12 @@ type Reader struct {
 	Runs, Subscribes bool
 	// HasCurrent means that one of its clients has read the published version.
 	HasCurrent bool
+	// MayHaveOlder means that, although it HasCurrent, a process that read an earlier version may still be running.
+	MayHaveOlder bool
 }
+
+// WaitsForRestart reports whether the reader runs with an earlier version, and isn't notified of the published one.
+func (r Reader) WaitsForRestart() bool { return r.Runs && !r.Subscribes && !r.HasCurrent }
 
 // Name returns the application or, without one, the user. It may be "".
 func (r Reader) Name() string { return cmp.Or(r.App, r.User) }
@@ -62,8 +68,6 @@ func (r Reader) Name() string { return cmp.Or(r.App, r.User) }
 type Readers struct {
 	// List has the latest readers first.
 	List []Reader
-	// WatchedMs is the time from which List is complete. It is 0 while a node's part is unknown.
-	WatchedMs int64
 	// IsPartial means that an application that reads too many files to record may be using this one, too.
 	IsPartial bool
 }
@@ -85,6 +89,8 @@ type readRecord struct {
 	byNamespace map[string][]*timeline.Reader
 	fleet       readerFleet
 	missing     []clusterquery.MissingNode
+	// starts has the result of Fleet.Starts by namespace. It needs a record that isn't limited to some keys.
+	starts func() map[string][]readers.Start
 }
 
 // readRecordOf asks all nodes for the readers that f selects. The record may have more.
@@ -96,11 +102,19 @@ func (d *Deps) readRecordOf(ctx context.Context, f readers.Filter) *readRecord {
 	x.fleet = Clients{d}.fleet(ctx, Caller{d: d, mode: system})
 	var unsaved []readers.Unsaved
 	unsaved, x.missing = d.Nodes.UnsavedReads(ctx, f) // first, because a node drops the reads that it has stored
-	for _, r := range readers.Merge(d.Timeline.Readers(), unsaved, x.fleet) {
+	record := readers.Merge(d.Timeline.Readers(), unsaved, x.fleet)
+	for _, r := range record {
 		if r.Namespace == cmp.Or(f.Namespace, r.Namespace) {
 			x.byNamespace[r.Namespace] = append(x.byNamespace[r.Namespace], r)
 		}
 	}
+	x.starts = sync.OnceValue(func() map[string][]readers.Start {
+		all := make(map[string][]readers.Start)
+		for _, s := range x.fleet.Starts(record) {
+			all[s.Namespace] = append(all[s.Namespace], s)
+		}
+		return all
+	})
 	return x
 }
 
@@ -121,19 +135,15 @@ func endOfDay(ms int64) int64 {
 	return (readers.Day(ms)+1)*readers.DayMs + (readers.Interval + time.Minute).Milliseconds()
 }
 
-// watchedMs returns the time from which all reads in a namespace are known, or 0 if there is none yet.
-func (x *readRecord) watchedMs(namespace string) (sinceMs int64, isPartial bool) {
+// lostUntilMs returns the time until which reads in a namespace may be missing for lack of room, or 0 if none are.
+func (x *readRecord) lostUntilMs(namespace string) (ms int64) {
 	for _, r := range x.byNamespace[namespace] {
 		if r.LostMs != 0 {
 			ranMs, _ := x.ranMs(r)
-			sinceMs = max(sinceMs, endOfDay(readers.LostMs(r, ranMs)))
+			ms = max(ms, endOfDay(readers.LostMs(r, ranMs)))
 		}
 	}
-	isPartial = sinceMs > x.nowMs
-	if x.d.Reads == nil || x.d.Timeline.WatchedMs() == 0 || len(x.missing) > 0 || isPartial {
-		return 0, isPartial
-	}
-	return max(sinceMs, x.d.Timeline.WatchedMs()), false
+	return ms
 }
 
 func (x *readRecord) describe(r *timeline.Reader, f timeline.Read) Reader {
@@ -146,6 +156,8 @@ func (x *readRecord) describe(r *timeline.Reader, f timeline.Read) Reader {
 	out.Runs = out.Subscribes || runs && readers.UsedMs(f, ranMs) >= ranMs
 	if e := (Configs{x.d}).formal(k); e != nil {
 		out.HasCurrent = f.ReadMs != 0 && f.Revision >= e.Revision
+		hadBoth := out.HasCurrent && f.HadOlder && out.Runs && !out.Subscribes
+		out.MayHaveOlder = hadBoth && x.fleet.OldestStartMs(r) < e.ModifiedMs
 	}
 	return out
 }
@@ -154,13 +166,33 @@ func (x *readRecord) of(k config.Key) (out Readers) {
 	if apprecords.Is(k) { // their reads aren't recorded
 		return out
 	}
-	out.WatchedMs, out.IsPartial = x.watchedMs(k.Namespace)
+	out.IsPartial = x.lostUntilMs(k.Namespace) > x.nowMs
 	for _, r := range x.byNamespace[k.Namespace] {
 		if f, found := r.Find(k.Group, k.DataID); found {
 			out.List = append(out.List, x.describe(r, f))
 		}
 	}
 	slices.SortFunc(out.List, compareReaders)
+	return out
+}
+
+// waitingFor returns the running applications that may lack the published version of a file with subscribers. Most of its readers
+// are these subscribers, so it looks at the connected clients only if the record leaves a doubt.
+func (x *readRecord) waitingFor(k config.Key) (out Readers) {
+	e := Configs{x.d}.formal(k)
+	for _, r := range x.byNamespace[k.Namespace] {
+		f, found := r.Find(k.Group, k.DataID)
+		if !found || e == nil || r.App == "" {
+			continue
+		}
+		hasReadOlder := f.ReadMs != 0 && (f.Revision < e.Revision || f.HadOlder)
+		if !hasReadOlder || x.daysSince(f.SubscribedMs) == 0 {
+			continue
+		}
+		if reader := x.describe(r, f); reader.WaitsForRestart() || reader.MayHaveOlder {
+			out.List = append(out.List, reader)
+		}
+	}
 	return out
 }
 
@@ -216,24 +248,37 @@ func (o Configs) ReadBy(ctx context.Context, c Caller, namespace, app string) ma
 // maxNamedReaders is how many readers a warning names.
 const maxNamedReaders = 10
 
-// missedByReaders returns a warning if a change deletes a configuration that was read in the last 30 days. No person would see a
-// warning about a request through the APIs of Nacos, so those get none.
+// missedByReaders returns a warning if a change deletes a configuration that was read in the last 30 days, or may have been read
+// before Nacre watched. No person would see a warning about a request through the APIs of Nacos, so those get none.
 func (o Configs) missedByReaders(ctx context.Context, by *authority, ch *candidate) []Disturbance {
 	c := by.caller
-	if !by.applies(ruleReaders, ch) || c.usesNacosAPI() || o.formal(ch.Key) == nil || !c.seesDelivery(ch.Key) {
+	if !by.applies(ruleReaders, ch) || c.usesNacosAPI() || o.d.Reads == nil {
+		return nil
+	}
+	e := o.formal(ch.Key)
+	if e == nil || !c.seesDelivery(ch.Key) {
 		return nil
 	}
 	if by.reads[ch.Key.Namespace] == nil {
 		if by.reads == nil {
-			by.reads = make(map[string]*readRecord)
+			by.reads, by.watches = make(map[string]*readRecord), make(map[string]*Watch)
 		}
 		by.reads[ch.Key.Namespace] = o.d.readRecordOf(ctx, readers.Filter{Namespace: ch.Key.Namespace})
 	}
-	recent := by.reads[ch.Key.Namespace].of(ch.Key).Recent()
-	if len(recent) == 0 {
+	x := by.reads[ch.Key.Namespace]
+	d := Disturbance{Key: ch.Key, Kind: OfReaders, Effect: Missed, Readers: x.of(ch.Key).Recent()}
+	// On a new server, the watch begins with the first batch, but no earlier read is missing.
+	predatesWatch := e.CreatedMs < o.d.Timeline.WatchedMs()-2*readers.Interval.Milliseconds()
+	if len(d.Readers) == 0 && predatesWatch && !apprecords.Is(ch.Key) {
+		if by.watches[ch.Key.Namespace] == nil {
+			by.watches[ch.Key.Namespace] = new(x.watchOf(ch.Key.Namespace).shownTo(ctx, c))
+		}
+		d.Unwatched = by.watches[ch.Key.Namespace].MustRestart
+	}
+	if len(d.Readers)+len(d.Unwatched) == 0 {
 		return nil
 	}
-	return []Disturbance{{Key: ch.Key, Kind: OfReaders, Effect: Missed, Readers: recent}}
+	return []Disturbance{d}
 }
 
 // ReaderNames returns the names of readers for an API. A reader with neither a name nor a user is "".
@@ -244,14 +289,24 @@ func ReaderNames(list []Reader) (names []string) {
 	return names
 }
 
-func (d Disturbance) whoReads() string {
-	names := ReaderNames(d.Readers[:min(len(d.Readers), maxNamedReaders)])
+// joinNames lists the first names of readers.
+func joinNames(all []string) string {
+	names := slices.Clone(all[:min(len(all), maxNamedReaders)])
 	for i := range names {
 		names[i] = cmp.Or(names[i], "an unnamed client")
 	}
 	list := strings.Join(names, ", ")
-	if more := len(d.Readers) - len(names); more > 0 {
+	if more := len(all) - len(names); more > 0 {
 		list += fmt.Sprintf(" and %d more", more)
 	}
-	return fmt.Sprintf("%s was read in the last 30 days by %s, which may fail to start without it", d.Key.DataID, list)
+	return list
+}
+
+func (d Disturbance) whoReads() string {
+	if len(d.Readers) == 0 {
+		const text = "%s may be needed by %s, whose reads at startup are unknown until a restart"
+		return fmt.Sprintf(text, d.Key.DataID, joinNames(d.Unwatched))
+	}
+	const text = "%s was read in the last 30 days by %s, which may fail to start without it"
+	return fmt.Sprintf(text, d.Key.DataID, joinNames(ReaderNames(d.Readers)))
 }

@@ -184,6 +184,9 @@ type Listener struct {
 // Fetched records that the client was served a configuration, or one of its canaries.
 func (l *Listener) Fetched(k config.Key, canary bool) { l.session.Fetched(k, canary) }
 
+// Published records that the client publishes a configuration.
+func (l *Listener) Published() { l.session.Published() }
+
 // Interim replaces the content of s if the client must first get another text with the same values, and reports
 // whether it did; see delivery.Session.Interim.
 func (l *Listener) Interim(s *Served) bool {

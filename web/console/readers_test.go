@@ -1,7 +1,10 @@
 package console_test
 
 import (
+	"fmt"
 	"net/url"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -84,6 +87,148 @@ func TestFileKnowsItsReaders(t *testing.T) {
 	s.get(filePage("", "shared.yml")).is(200, "Last read 2 days ago by billing.").hides("No clients")
 }
 
+// connectSDK opens a connection for configurations, as a Java SDK 2.x does. A process that starts reads its files first. One
+// that reconnects, for example after an upgrade of the server, reads nothing.
+func (s *site) connectSDK(id, app string, reads ...string) *listener {
+	s.t.Helper()
+	s.later(time.Second)
+	l := s.connectListener(delivery.Client{ID: id, IP: "127.0.1.1", App: app, Labels: map[string]string{"module": "config"}})
+	for _, dataID := range reads {
+		s.readOn(l, app, dataID)
+	}
+	s.later(time.Second)
+	return l
+}
+
+func (s *site) readOn(l *listener, app, dataID string) {
+	s.t.Helper()
+	s.readAs(app, dataID)
+	l.Fetched(config.Key{Namespace: "public", Group: "g", DataID: dataID}, false)
+}
+
+func TestWatchWaitsForApplicationsThatStartedBeforeIt(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	for _, name := range []string{"billing.yml", "shared.yml", "idle.yml"} {
+		s.publish("public", "g", name, "a: 1\n", "alice")
+	}
+	own := config.Key{Namespace: "public", Group: "g", DataID: "billing.yml"}
+	s.later(time.Hour)
+	old := s.connectSDK("1", "billing")
+	old.listen(own, "a: 1\n")
+	s.connectListener(delivery.Client{ID: "2", IP: "127.0.1.2", App: "gateway", Labels: map[string]string{"module": "naming"}})
+	if _, err := s.connectSDK("5", "stock").Listen([]delivery.Watch{{Key: own}}); err != nil { // it starts without a content
+		t.Fatal(err)
+	}
+	s.connectSDK("6", "dashboard").Published()
+	quiet := s.connectSDK("7", "report")
+	s.storeReads()
+	s.publish("public", "g", "billing.yml", "a: 2\n", "alice")
+	s.readOn(old, "billing", "billing.yml") // a subscriber fetches a change
+	s.later(40 * 24 * time.Hour)
+	s.login()
+	s.storeReads()
+
+	const search = "/console/configs?q=read:>30d"
+	s.readOn(quiet, "report", "billing.yml") // long after it has reconnected
+	s.get(search).is(200, "at startup by billing, report are left out")
+	quiet.Close()
+	s.connectSDK("8", "report", "billing.yml")
+	s.get(search).is(200, "may have been read at startup by billing are left out").hides("shared.yml", "idle.yml", "gateway")
+	s.get(filePage("", "shared.yml")).is(200, "It may have been read at startup by billing. Restart").hides("Not read since", "No clients")
+	row := page.RowID(config.Key{Namespace: "public", Group: "g", DataID: "shared.yml"})
+	s.get(page.PathDelete+"?"+url.Values{"ns": {"public"}, "row": {row}}.Encode()).is(200, "shared.yml may be needed by billing")
+
+	old.Close()
+	s.get(search).is(200, "Not all reads are recorded").hides("shared.yml", "idle.yml")
+	restarted := s.connectSDK("3", "billing", "shared.yml", "billing.yml")
+	s.get(search).is(200, "1 of 3", "idle.yml").hides("left out")
+	s.storeReads()
+	restarted.Close()
+	s.connectSDK("4", "billing")
+	s.get(search).is(200, "1 of 3", "idle.yml").hides("left out")
+	s.get(filePage("", "idle.yml")).is(200, "Not read since").hides("Restart")
+}
+
+func TestWatchOfClientsOverHTTP(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.publish("public", "g", "idle.yml", "a: 1\n", "alice")
+	s.publish("public", "g", "shared.yml", "a: 1\n", "alice")
+	s.publish("public", "g", "billing.yml", "a: 1\n", "alice")
+	// Like a client that polls, this one has no connection whose first request tells a start.
+	s.connectListener(delivery.Client{ID: "1", IP: "127.0.1.1", App: "billing"}).
+		listen(config.Key{Namespace: "public", Group: "g", DataID: "billing.yml"}, "a: 1\n")
+	missing := config.Key{Namespace: "public", Group: "g", DataID: "gateway.yml"}
+	early := s.connectListener(delivery.Client{ID: "2", IP: "127.0.1.2", App: "gateway"})
+	early.listen(missing, "")
+	s.storeReads()
+	s.later(10 * time.Minute)
+	s.publish("public", "g", "billing.yml", "a: 2\n", "alice")
+	s.readAs("billing", "billing.yml")
+	s.get(filePage("", "idle.yml")).is(200, "at startup by billing, gateway.").hides("Not read since")
+	s.readAs("billing", "shared.yml")
+	early.Close()
+	s.connectListener(delivery.Client{ID: "3", IP: "127.0.1.2", App: "gateway"}).listen(missing, "")
+	s.get(filePage("", "idle.yml")).is(200, "Not read since", "Nacre can't tell whether gateway read").hides("billing")
+}
+
+func TestSecondProcessDoesNotHideAnOlderOne(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.publish("public", "g", "shared.yml", "size: 5\n", "alice")
+	first := s.connectSDK("1", "billing", "shared.yml")
+	const keys, mayHave = "/console/application?ns=public&name=billing&tab=keys", "a process that started earlier may still run"
+	s.get(keys).is(200, "size").hides("restart", "published values")
+	s.publish("public", "g", "shared.yml", "size: 9\n", "alice")
+	s.get(keys).is(200, "may still use other values from shared.yml", "9 Waits for a restart")
+
+	s.connectSDK("2", "billing", "shared.yml").Close()
+	s.storeReads()
+	s.get(filePage("", "shared.yml")).is(200, mayHave)
+	s.get(keys).is(200, "9 May need a restart")
+	first.Close()
+	first = s.connectSDK("3", "billing") // it has only reconnected
+	second := s.connectSDK("4", "billing", "shared.yml")
+	s.storeReads()
+	s.get(filePage("/clients", "shared.yml")).is(200, mayHave, "May need a restart")
+	s.get("/console/configs").is(200, "May need a restart")
+
+	first.Close()
+	s.get(filePage("", "shared.yml")).is(200).hides(mayHave, "restart")
+	s.storeReads()
+	second.Close()
+	s.connectSDK("5", "billing")
+	s.get(keys).is(200, "size").hides("restart", "published values")
+}
+
+func TestOutcomeNamesEveryWaitingApplication(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	var keys []config.Key
+	for i := range 128 {
+		keys = append(keys, config.Key{Namespace: "public", Group: "g", DataID: fmt.Sprint(i, ".yml")})
+		s.publish("public", "g", keys[i].DataID, "a: 1\n", "alice")
+	}
+	s.connectSDK("1", "billing", "127.yml")
+	s.connectSDK("2", "orders", "0.yml")
+	s.connectSDK("3", "stock", "0.yml").listen(keys[0], "a: 1\n")
+	for _, k := range keys {
+		s.publish("public", "g", k.DataID, "a: 2\n", "alice")
+	}
+	outcomes, by := s.Ops().Outcomes, s.Ops().System()
+	list, err := outcomes.Of(t.Context(), by, [][]ops.Version{slices.Concat(outcomes.Current(by, keys)...)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := ops.ReaderNames(list[0].Readers), []string{"billing", "orders"}; !slices.Equal(got, want) {
+		t.Errorf("readers of the change = %q, want %q", got, want)
+	}
+	s.get("/console/configs?q=0.yml").is(200, "0/1 received", "Waits for a restart")
+	s.get("/console/application?ns=public&name=stock").is(200).hides("Waits for a restart")
+	s.get("/console/application?ns=public&name=stock&tab=keys").is(200, "2 0/1 received")
+}
+
 func TestReadersOfAllNodes(t *testing.T) {
 	t.Parallel()
 	now := &testClock{}
@@ -130,6 +275,11 @@ func TestApplicationShowsItsKeys(t *testing.T) {
 	s.get(path+"&text=maxsize").is(200, "Set more than once 1").hides("Set once", "UTC")
 	s.get(path+"&text=first-secret").is(200, "No matching keys")
 	s.member(t, "dev", "public:g:config/orders.yml", "r").get(path).is(200, "Set once 4").hides("common.properties", "level")
+
+	s.publish("public", "g", "orders.yml", strings.Repeat("# a line of a large file\n", 16_000)+"zone: EST\n", "bob")
+	s.get(path).is(200, "EST").hides("too large", "hosts")
+	s.publish("public", "g", "orders.yml", strings.Repeat("#\n", 20_000)+"zone: EST\n", "bob")
+	s.get(path).is(200, "too large together: orders.yml", "level").hides("EST")
 }
 
 func TestAlsoSetInKnowsApplicationsThatDoNotRun(t *testing.T) {

@@ -18,7 +18,7 @@ type Outcome struct {
 
 	Unreached []UnreachedNode `json:"unreached,omitempty" doc:"the nodes that did not respond"`
 
-	Readers []string `json:"readers,omitempty" doc:"without clients: the readers of the last 30 days; an unnamed one is empty"`
+	Readers []string `json:"readers,omitempty" doc:"recent readers that don't subscribe, empty if unnamed; beside clients, those that wait"`
 
 	Start string `json:"start,omitempty" enum:"started,notYet,unknown" doc:"whether a running process has started with the change; unknown if a client polls or has reconnected since; missing if it has no clients"`
 

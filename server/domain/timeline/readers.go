@@ -44,6 +44,18 @@ type Reader struct {
 	IsResident bool `json:"resident,omitzero"`
 	// LostMs is the time of the last read for which there was no room. It may have been a read of any file of the namespace.
 	LostMs int64 `json:"lostMs,omitzero"`
+	// Starts has addresses at which the reader was seen starting, so that the files which it reads only then are known. One is
+	// enough for an application with a name.
+	Starts []string `json:"starts,omitzero"`
+	// UnseenMs is when it last ran without having been seen starting. It may have needed any file of the namespace.
+	UnseenMs int64 `json:"unseenMs,omitzero"`
+	// OldestStartMs is an exact time before which none of its running processes has started. It is 0 if none is known.
+	OldestStartMs int64 `json:"oldestStartMs,omitzero"`
+}
+
+// IsEmpty reports whether the reader has nothing that is worth storing.
+func (r *Reader) IsEmpty() bool {
+	return len(r.Files)+len(r.Starts) == 0 && r.LostMs == 0 && r.UnseenMs == 0
 }
 
 // Read says when a reader last read a configuration, and when it last subscribed to it. One of the times may be 0.
@@ -54,6 +66,16 @@ type Read struct {
 	SubscribedMs int64  `json:"s,omitzero"`
 	// Revision is the newest one that it has read. It isn't kept up to date for a subscriber.
 	Revision uint64 `json:"v,omitzero"`
+	// HadOlder means that it has also read an earlier revision, which one of its processes may still have.
+	HadOlder bool `json:"o,omitzero"`
+}
+
+// With returns a read that has the facts of both.
+func (f Read) With(more Read) Read {
+	differ := f.Revision != 0 && more.Revision != 0 && f.Revision != more.Revision
+	f.HadOlder = f.HadOlder || more.HadOlder || differ
+	f.ReadMs, f.SubscribedMs, f.Revision = max(f.ReadMs, more.ReadMs), max(f.SubscribedMs, more.SubscribedMs), max(f.Revision, more.Revision)
+	return f
 }
 
 // CompareReads orders reads by their configurations.
@@ -78,16 +100,15 @@ func (r *Reader) Find(group, dataID string) (Read, bool) {
 // With returns a reader that has the facts of both, with the ID of r. Files beyond `limit` only leave a trace in LostMs.
 func (r *Reader) With(more *Reader, limit int) *Reader {
 	next := &Reader{
-		ReaderID: r.ReaderID, Files: slices.Clone(r.Files), Hosts: slices.Clone(more.Hosts),
+		ReaderID: r.ReaderID, Files: slices.Clone(r.Files),
+		Hosts: latestHosts(more.Hosts, r.Hosts), Starts: latestHosts(more.Starts, r.Starts),
 		RanMs: max(r.RanMs, more.RanMs), IsResident: r.IsResident || more.IsResident, LostMs: max(r.LostMs, more.LostMs),
+		UnseenMs: max(r.UnseenMs, more.UnseenMs), OldestStartMs: max(r.OldestStartMs, more.OldestStartMs),
 	}
 	for _, f := range more.Files {
 		switch i, found := slices.BinarySearchFunc(r.Files, f, CompareReads); {
 		case found:
-			own := &next.Files[i]
-			own.ReadMs = max(own.ReadMs, f.ReadMs)
-			own.SubscribedMs = max(own.SubscribedMs, f.SubscribedMs)
-			own.Revision = max(own.Revision, f.Revision)
+			next.Files[i] = next.Files[i].With(f)
 		case len(next.Files) < limit:
 			next.Files = append(next.Files, f)
 		default:
@@ -95,21 +116,28 @@ func (r *Reader) With(more *Reader, limit int) *Reader {
 		}
 	}
 	slices.SortFunc(next.Files, CompareReads)
-	for _, host := range r.Hosts {
-		if len(next.Hosts) < MaxHosts && !slices.Contains(next.Hosts, host) {
-			next.Hosts = append(next.Hosts, host)
-		}
-	}
 	return next
 }
 
-// ReaderUpdate adds facts to a stored Reader, and then removes others. A reader without files and lost reads is deleted.
+func latestHosts(newer, older []string) []string {
+	all := slices.Clone(newer)
+	for _, host := range older {
+		if len(all) < MaxHosts && !slices.Contains(all, host) {
+			all = append(all, host)
+		}
+	}
+	return all
+}
+
+// ReaderUpdate adds facts to a stored Reader, and then removes others. A reader that is then empty is deleted.
 type ReaderUpdate struct {
 	Reader
 	// Forget has files that are removed, unless they have been read again since.
 	Forget []Read `json:"forget,omitzero"`
 	// ForgetLostMs clears LostMs, unless that is later.
 	ForgetLostMs int64 `json:"forgetLostMs,omitzero"`
+	// ForgetStarts clears Starts and UnseenMs.
+	ForgetStarts bool `json:"forgetStarts,omitzero"`
 }
 
 // Reader returns a reader, which has only its ID if it isn't stored.
@@ -168,10 +196,13 @@ func (s *State) recordReads(m *timelinepb.RecordReads) (_ journal.Outcome, chang
 		if next.LostMs <= u.ForgetLostMs {
 			next.LostMs = 0
 		}
+		if u.ForgetStarts {
+			next.Starts, next.UnseenMs = nil, 0
+		}
 		if len(next.Files) == 0 {
 			next.Files = nil // as it is decoded from the database
 		}
-		if next.Files == nil && next.LostMs == 0 {
+		if next.IsEmpty() {
 			put(u.row(), nil)
 		} else {
 			put(u.row(), &Row{Name: u.row(), Reader: next})

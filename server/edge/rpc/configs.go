@@ -177,6 +177,9 @@ func noVariantForTag(tag string) reply {
 // publish handles ConfigPublishRequest.
 func (s *Server) publish(ctx context.Context, c *Conn, m *payload.Message) reply {
 	const typ = "ConfigPublishRequest"
+	if c.Session != nil {
+		c.Session.Published()
+	}
 	var n configName
 	var content []byte // nil when missing
 	more := additions{PublishRequest: config.PublishRequest{Keep: config.AllFields}}

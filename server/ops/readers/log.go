@@ -116,15 +116,15 @@ func (l *Log) Note(c Client, k resource.ConfigKey, revision uint64) {
 		l.entryOf(source{ReaderID: timeline.ReaderID{Namespace: k.Namespace}}, nowMs).lostMs = nowMs
 		hash = namespace
 	default:
-		id := timeline.ReaderID{Namespace: k.Namespace, App: nameOf(c.App), User: strings.Clone(c.User)}
+		id := timeline.ReaderID{Namespace: k.Namespace, App: StoredName(c.App), User: strings.Clone(c.User)}
 		e := l.entryOf(source{id, strings.Clone(c.IP), strings.Clone(c.Connection)}, nowMs)
 		l.add(e, k, timeline.Read{Group: k.Group, DataID: k.DataID, ReadMs: nowMs, Revision: revision})
 	}
 	l.seen.Store(l.seen.Load().with(hash))
 }
 
-// nameOf returns a copy of an application's name in the form in which it is stored.
-func nameOf(app string) string {
+// StoredName returns a copy of an application's name in the form in which it is stored.
+func StoredName(app string) string {
 	return strings.Clone(strings.ToValidUTF8(excerpt.LimitBytes(app, maxName), "?"))
 }
 
@@ -166,8 +166,7 @@ func (l *Log) add(e *entry, k resource.ConfigKey, f timeline.Read) {
 	if !isKnown {
 		l.grow(1)
 	}
-	f.ReadMs, f.Revision = max(f.ReadMs, before.ReadMs), max(f.Revision, before.Revision)
-	e.files[k] = f
+	e.files[k] = f.With(before)
 }
 
 func (l *Log) grow(by int) {
@@ -230,7 +229,7 @@ func (l *Log) rename(u *Unsaved, app string) {
 		return
 	}
 	l.remove(u.source)
-	to := l.entryOf(source{ReaderID: timeline.ReaderID{Namespace: u.Namespace, App: nameOf(app)}}, from.firstMs)
+	to := l.entryOf(source{ReaderID: timeline.ReaderID{Namespace: u.Namespace, App: StoredName(app)}}, from.firstMs)
 	to.lostMs = max(to.lostMs, from.lostMs)
 	for k, f := range from.files {
 		l.add(to, k, f)

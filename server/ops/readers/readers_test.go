@@ -57,6 +57,12 @@ func (r *rig) Runs(x *timeline.Reader) (runs, isResident bool) {
 
 func (r *rig) Subscriptions() map[string]map[resource.ConfigKey]bool { return r.running }
 
+func (r *rig) Starts([]*timeline.Reader) []Start { return nil }
+
+func (r *rig) OldestStartMs(*timeline.Reader) int64 { return 0 }
+
+func (r *rig) IsComplete() bool { return true }
+
 // tick runs what the leader does regularly, and returns the number of its writes.
 func (r *rig) tick() int {
 	r.t.Helper()

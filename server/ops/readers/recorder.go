@@ -39,6 +39,33 @@ type Fleet interface {
 	Runs(*timeline.Reader) (runs, isResident bool)
 	// Subscriptions returns the configurations that each application subscribes to. The clients without a name are the application "".
 	Subscriptions() map[string]map[resource.ConfigKey]bool
+	// Starts returns the running applications that may read configurations, except those whose start the record has.
+	Starts(record []*timeline.Reader) []Start
+	// OldestStartMs returns a time before which no running process of a reader has started, or math.MaxInt64 if none runs.
+	OldestStartMs(*timeline.Reader) int64
+	// IsComplete reports whether all nodes have responded.
+	IsComplete() bool
+}
+
+// Sight says whether Nacre has seen an application start, and so knows the files that it reads only then.
+type Sight int
+
+// The values of Sight. An application has the highest value of its processes.
+const (
+	// Unknown means that it uses HTTP, may never read configurations, and connected after the watch began.
+	Unknown Sight = iota + 1
+	// Early is like Unknown for an application that was there when the watch began.
+	Early
+	// Unseen means that it uses configurations, and has only reconnected.
+	Unseen
+	Seen
+)
+
+// Start is the Sight of an application or, without a name, of the clients at one address.
+type Start struct {
+	timeline.ReaderID
+	IP    string
+	Sight Sight
 }
 
 // Config has what a Recorder needs. All fields are required.
@@ -133,7 +160,7 @@ func (r *Recorder) Renew(ctx context.Context) error {
 	subscribers := make(map[timeline.ReaderID][]timeline.Read)
 	for app, keys := range fleet.Subscriptions() {
 		for k := range keys {
-			if id := (timeline.ReaderID{Namespace: k.Namespace, App: nameOf(app)}); r.cfg.Exists(k) && !apprecords.Is(k) {
+			if id := (timeline.ReaderID{Namespace: k.Namespace, App: StoredName(app)}); r.cfg.Exists(k) && !apprecords.Is(k) {
 				subscribers[id] = append(subscribers[id], timeline.Read{Group: k.Group, DataID: k.DataID, SubscribedMs: b.nowMs})
 			}
 		}
@@ -142,9 +169,24 @@ func (r *Recorder) Renew(ctx context.Context) error {
 		b.add(&timeline.Reader{ReaderID: id, Files: files})
 	}
 	all := r.cfg.Timeline.Readers()
+	for _, s := range fleet.Starts(all) {
+		switch {
+		case !r.cfg.HasNamespace(s.Namespace):
+		case s.Sight == Seen:
+			b.add(&timeline.Reader{ReaderID: s.ReaderID, Starts: []string{s.IP}})
+		case s.Sight == Unseen:
+			b.add(&timeline.Reader{ReaderID: s.ReaderID, UnseenMs: b.nowMs})
+		}
+	}
 	for _, stored := range all {
 		if runs, isResident := fleet.Runs(stored); runs {
 			b.add(&timeline.Reader{ReaderID: stored.ReaderID, RanMs: b.nowMs, IsResident: isResident})
+		}
+		// This keeps a later reconnect from looking like an old process.
+		if slices.ContainsFunc(stored.Files, func(f timeline.Read) bool { return f.HadOlder }) && fleet.IsComplete() {
+			if ms := fleet.OldestStartMs(stored); ms > stored.OldestStartMs && ms <= b.nowMs {
+				b.updateOf(stored.ReaderID).OldestStartMs = ms
+			}
 		}
 		r.forgetDeleted(b, stored)
 	}
@@ -163,7 +205,8 @@ func (r *Recorder) forgetDeleted(b *batch, stored *timeline.Reader) {
 		}
 	}
 	if !hasNamespace && len(stored.Files) == 0 {
-		b.updateOf(stored.ReaderID).ForgetLostMs = stored.LostMs
+		u := b.updateOf(stored.ReaderID)
+		u.ForgetLostMs, u.ForgetStarts = stored.LostMs, true
 	}
 }
 
@@ -219,12 +262,15 @@ func (b *batch) updateOf(id timeline.ReaderID) *timeline.ReaderUpdate {
 // reader, its reads count as those of the namespace's clients without a name.
 func (b *batch) add(r *timeline.Reader) bool {
 	stored := b.timeline.Reader(r.ReaderID)
-	if isNew := stored.Files == nil && stored.LostMs == 0 && b.updates[r.ReaderID] == nil; isNew {
+	if isNew := stored.IsEmpty() && b.updates[r.ReaderID] == nil; isNew {
 		if b.room().readers--; b.room().readers < 0 {
 			stored = b.timeline.Reader(timeline.ReaderID{Namespace: r.Namespace})
 		}
 	}
-	news := timeline.Reader{Hosts: r.Hosts, RanMs: r.RanMs, IsResident: r.IsResident, LostMs: r.LostMs}
+	news := timeline.Reader{Hosts: r.Hosts, RanMs: r.RanMs, IsResident: r.IsResident, LostMs: r.LostMs, UnseenMs: r.UnseenMs}
+	if stored.ReaderID == r.ReaderID {
+		news.Starts = r.Starts
+	}
 	for _, f := range r.Files {
 		switch known, isKnown := stored.Find(f.Group, f.DataID); {
 		case isKnown && !isNewer(f, known):
@@ -238,9 +284,9 @@ func (b *batch) add(r *timeline.Reader) bool {
 		}
 	}
 	hasNewHost := len(r.Hosts) > 0 && len(stored.Hosts) < timeline.MaxHosts && !slices.Contains(stored.Hosts, r.Hosts[0])
-	hasNewDay := Day(news.RanMs) > Day(stored.RanMs) || Day(news.LostMs) > Day(stored.LostMs)
+	hasNewDay := Day(news.RanMs) > Day(stored.RanMs) || Day(news.LostMs) > Day(stored.LostMs) || Day(news.UnseenMs) > Day(stored.UnseenMs)
 	movesIn := news.IsResident && !stored.IsResident
-	if news.Files == nil && !hasNewHost && !hasNewDay && !movesIn {
+	if len(news.Files)+len(news.Starts) == 0 && !hasNewHost && !hasNewDay && !movesIn {
 		return false
 	}
 	u := b.updateOf(stored.ReaderID)
@@ -273,13 +319,16 @@ func (b *batch) retire(all []*timeline.Reader) {
 			continue
 		}
 		heir := timeline.Reader{ReaderID: timeline.ReaderID{Namespace: r.Namespace}, LostMs: LostMs(r, r.RanMs)}
+		if r.Starts == nil {
+			heir.UnseenMs = r.UnseenMs
+		}
 		for _, f := range r.Files {
 			heir.Files = append(heir.Files, timeline.Read{Group: f.Group, DataID: f.DataID, ReadMs: UsedMs(f, r.RanMs)})
 		}
 		inherited := b.updateOf(heir.ReaderID)
 		inherited.Reader = *inherited.With(&heir, timeline.MaxReads)
 		u := b.updateOf(r.ReaderID)
-		u.Forget, u.ForgetLostMs = r.Files, r.LostMs
+		u.Forget, u.ForgetLostMs, u.ForgetStarts = r.Files, r.LostMs, true
 		left.readers++
 		left.reads += len(r.Files)
 	}
@@ -287,7 +336,7 @@ func (b *batch) retire(all []*timeline.Reader) {
 
 // ActiveMs returns a time of the last day on which a reader has read, subscribed or run.
 func ActiveMs(r *timeline.Reader) int64 {
-	ms := max(r.RanMs, r.LostMs)
+	ms := max(r.RanMs, r.LostMs, r.UnseenMs)
 	for _, f := range r.Files {
 		ms = max(ms, f.ReadMs, f.SubscribedMs)
 	}
@@ -328,7 +377,7 @@ func Merge(stored []*timeline.Reader, unsaved []Unsaved, fleet Fleet) []*timelin
 	for _, u := range unsaved {
 		if u.NeedsName() {
 			if app, _ := fleet.NameOf(&u); app != "" {
-				u.App, u.User, u.Hosts = nameOf(app), "", nil
+				u.App, u.User, u.Hosts = StoredName(app), "", nil
 			}
 		}
 		all[u.ReaderID] = cmp.Or(all[u.ReaderID], &timeline.Reader{ReaderID: u.ReaderID}).With(&u.Reader, timeline.MaxReads)

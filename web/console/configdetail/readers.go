@@ -23,14 +23,21 @@ func (v *view) addReaders(h *views.Head, item *ops.Item) {
 		return
 	}
 	s := v.status()
-	if len(s.Missing) > 0 {
-		v.readers.WatchedMs = 0
+	var watch ops.Watch
+	isUsed := slices.ContainsFunc(v.readers.List, func(x ops.Reader) bool { return x.Runs && !x.Subscribes })
+	if len(s.Missing) == 0 && !isUsed && (s.Listeners == 0 || len(v.readers.Unsubscribed()) > 0) {
+		watch = v.Ops.Clients.WatchOf(v.Ctx.UserContext(), v.Caller(), v.key)
 	}
-	h.Readers = strings.Join(configview.ReadSentences(v.Request, v.readers, s.Listeners > 0), " ")
-	if len(h.Outcomes) > 0 && v.mayBeRead() && s.Listeners+s.loss.Total()+len(s.Missing) == 0 {
-		here := page.ConfigURL(v.key, page.TabClients)
-		h.Outcomes[0].Parts = slices.DeleteFunc(h.Outcomes[0].Parts, func(p outcome.Part) bool { return p.Href == here })
+	h.Readers = strings.Join(configview.ReadSentences(v.Request, v.readers, watch, s.Listeners > 0), " ")
+	if len(h.Outcomes) == 0 {
+		return
 	}
+	mayBeRead := v.mayBeRead() || len(watch.MustRestart) > 0
+	hasOnlyReaders := mayBeRead && s.Listeners+s.loss.Total()+len(s.Missing) == 0
+	here, restart := page.ConfigURL(v.key, page.TabClients), configview.RestartLabel(v.Request, v.readers.List...)
+	h.Outcomes[0].Parts = slices.DeleteFunc(h.Outcomes[0].Parts, func(p outcome.Part) bool {
+		return p.Href == here && (hasOnlyReaders || p.Text == restart)
+	})
 }
 
 // mayBeRead reports whether the configuration has recent readers that don't subscribe, or may have some.
@@ -38,15 +45,14 @@ func (v *view) mayBeRead() bool { return len(v.readers.Unsubscribed()) > 0 || v.
 
 // readerRows lists the readers that don't subscribe.
 func (v *view) readerRows() (m clients.Gone) {
-	w := outcome.ReaderTextsIn(v.Words)
 	list := slices.DeleteFunc(slices.Clone(v.readers.List), func(x ops.Reader) bool { return x.Subscribes })
 	for _, x := range list[:min(len(list), maxReaderRows)] {
 		row := clients.GoneRow{Link: clients.Link{Name: configview.ReaderName(v.Request, x)}, Reason: configview.DescribeRead(v.Request, x)}
 		if x.App != "" {
 			row.Href = page.ApplicationIn(v.key.Namespace, x.App)
 		}
-		if x.Runs && !x.HasCurrent {
-			row.Reason += " · " + w.WaitsForRestart
+		if label := configview.RestartLabel(v.Request, x); label != "" {
+			row.Reason += " · " + label
 		}
 		m.Rows = append(m.Rows, row)
 	}

@@ -15,8 +15,10 @@ import (
 	"github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/views/outcome"
 	views "github.com/nacre-server/nacre/views/services"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/configview"
 	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 	"github.com/nacre-server/nacre/web/console/page/paging"
 	"github.com/nacre-server/nacre/web/console/page/textview"
@@ -57,8 +59,13 @@ func (v *view) addKeys(m *views.Application, a *applications.Application, reads 
 			once = append(once, k)
 		}
 	}
+	notYet := v.filesNotYet(a, reads)
+	behind := slices.DeleteFunc(slices.Clone(all.Files), func(k config.Key) bool { return notYet[k] == "" })
+	notes := slices.Concat(
+		v.fileNote(w.FilesNotYet, behind), v.fileNote(w.FilesWithoutKeys, all.WithoutKeys), v.fileNote(w.FilesTooLarge, all.TooLarge),
+	)
 	keys := &views.Keys{
-		Texts: w, Notes: slices.Concat(v.fileNote(w.FilesWithoutKeys, all.WithoutKeys), v.fileNote(w.FilesTooLarge, all.TooLarge)),
+		Texts: w, Notes: notes,
 		Twice: views.KeySection{ID: "twice", Title: w.SetTwice, Count: v.Count(len(twice)), Hint: w.LoadOrder},
 		Once:  views.KeySection{ID: "once", Title: w.SetOnce, Count: v.Count(len(once))},
 	}
@@ -68,7 +75,7 @@ func (v *view) addKeys(m *views.Application, a *applications.Application, reads 
 		if k.IsSetTwice() {
 			section = &keys.Twice
 		}
-		section.Rows = append(section.Rows, v.keyRow(k))
+		section.Rows = append(section.Rows, v.keyRow(k, notYet))
 	}
 	m.Keys, m.Filter = keys, views.Filter{Action: page.PathApplication, Label: w.FilterKeys, Text: text}
 	for _, name := range slices.Sorted(maps.Keys(query)) {
@@ -82,6 +89,22 @@ func (v *view) addKeys(m *views.Application, a *applications.Application, reads 
 	case len(twice)+len(once) == 0:
 		keys.Empty = &components.Empty{Icon: "search", Title: w.NoKeyMatches, Text: text}
 	}
+}
+
+// filesNotYet returns a label for each file whose published version some clients of an application lack, or may lack.
+func (v *view) filesNotYet(a *applications.Application, reads map[config.Key]ops.Reader) map[config.Key]string {
+	labels, w := make(map[config.Key]string), outcome.TextsIn(v.Words)
+	for k, read := range reads {
+		labels[k] = configview.RestartLabel(v.Request, read)
+	}
+	for k, own := range a.Receipts() {
+		if own.Received < own.Clients {
+			labels[k] = i18n.Fill(w.Received, v.Count(own.Received)+"/"+v.Count(own.Clients))
+		} else if own.OnCanary > 0 {
+			labels[k] = i18n.Fill(w.OnCanary, v.Count(own.OnCanary))
+		}
+	}
+	return labels
 }
 
 // hasText reports whether the name of a key, or one of its files or values, contains a text.
@@ -105,7 +128,7 @@ func (v *view) fileNote(text string, files []config.Key) []string {
 	return []string{i18n.Fill(text, outcomeview.ListNames(v.Request, names))}
 }
 
-func (v *view) keyRow(k ops.UsedKey) (row views.KeyRow) {
+func (v *view) keyRow(k ops.UsedKey, notYet map[config.Key]string) (row views.KeyRow) {
 	name := textview.Short(k.Values[0].Key)
 	row.Path = name[:strings.LastIndex(name, ".")+1]
 	row.Name = name[len(row.Path):]
@@ -114,7 +137,7 @@ func (v *view) keyRow(k ops.UsedKey) (row views.KeyRow) {
 		place := v.place(naming.Key{Namespace: file.Namespace, Group: file.Group})
 		value := views.KeyValue{
 			File:  clients.Link{Href: page.ConfigURL(file, page.TabKeys, "q", x.Key), Name: file.DataID, Detail: strings.Join(place, " · ")},
-			Value: textview.Short(x.Value), Profile: x.Profile, IsRepeat: x.IsRepeat,
+			Value: textview.Short(x.Value), Profile: x.Profile, IsRepeat: x.IsRepeat, NotYet: notYet[file],
 			Changed: v.Moment(x.File.ModifiedMs), Author: cmp.Or(x.File.SrcUser, x.File.SrcIP), HistoryHref: page.ConfigURL(file, page.TabHistory),
 		}
 		if len(k.Values) == 1 && v.CanWrite(auth.OfConfig(file)) { // with several files, the user must choose one

@@ -57,6 +57,9 @@ type Client struct {
 	Labels map[string]string
 	// ConnectedMs is when the client connected, in ms since 1970.
 	ConnectedMs int64
+	// HasStarted means that the client began this connection by reading or publishing, as a process does when it starts. A client
+	// that reconnects only subscribes again. It is set only by AllClients and ClientsAt.
+	HasStarted bool `json:",omitzero"`
 }
 
 // Notifier is notified when its session has changes to send. Notify must arrange for TakePending to be called

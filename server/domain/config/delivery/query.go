@@ -340,6 +340,7 @@ func (l *Ledger) withUses(sessions []*Session) iter.Seq2[Client, []Use] {
 		for _, s := range sessions {
 			s.mu.Lock()
 			client := s.describe()
+			client.HasStarted = s.hasStarted
 			entries = append(entries[:0], s.entries.Items()...)
 			s.mu.Unlock()
 			uses = uses[:0]

@@ -115,6 +115,7 @@ type Session struct {
 	closed      bool
 	polling     bool // a poll is being processed or is waiting
 	superseded  bool // see Verdict.Superseded
+	hasStarted  bool // see Client.HasStarted
 	pollBegan   stamp
 }
 
@@ -136,6 +137,9 @@ func (s *Session) Listen(ws []Watch) (changed []int, err error) {
 		if differs || w.NoMD5 {
 			changed = append(changed, i)
 		}
+	}
+	if len(changed) > 0 {
+		s.noteEmptyStart(ws)
 	}
 	s.ledger.events.flush(s.ledger)
 	return changed, nil

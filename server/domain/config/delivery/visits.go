@@ -20,6 +20,8 @@ const (
 	// shortRun with one.
 	startTime = 10 * time.Minute
 	shortRun  = 2 * time.Minute
+	// A process that starts sends its first request within firstRequestWithin of connecting.
+	firstRequestWithin = time.Minute
 	// visitsKept is long enough to recognize a daily job.
 	visitsKept = 25 * time.Hour
 	// maxReads limits the reads that a session remembers, and maxVisitors the visitors that Visitors returns for a key.
@@ -54,6 +56,7 @@ func (s *Session) Fetched(k config.Key, canary bool) {
 	if e != nil {
 		return
 	}
+	s.noteRequest()
 	n := 0
 	for r := s.reads; r != nil; r = r.next {
 		if r.hash == hash {
@@ -65,6 +68,31 @@ func (s *Session) Fetched(k config.Key, canary bool) {
 		s.trace("reads", k.DataID, "")
 		s.reads = &firstRead{hash, canary, s.startContent(k, canary), s.reads}
 	}
+}
+
+// Published records that the client publishes a configuration. Some programs never read one.
+func (s *Session) Published() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.noteRequest()
+}
+
+// noteRequest records the start of a client that has connected in order to read or publish. The session must be locked.
+func (s *Session) noteRequest() {
+	if !s.hasStarted && s.entries.Len() == 0 {
+		s.hasStarted = s.ledger.wall()-s.client.ConnectedMs <= firstRequestWithin.Milliseconds()
+	}
+}
+
+// noteEmptyStart records the start of a client that subscribes without reading first. It has no content for any of its subscriptions,
+// although some of these files exist.
+func (s *Session) noteEmptyStart(ws []Watch) {
+	if s.pollClient != nil || slices.ContainsFunc(ws, func(w Watch) bool { return w.MD5 != "" || w.NoMD5 }) {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.hasStarted = s.hasStarted || s.entries.Len() == len(ws)
 }
 
 // startContent returns firstRead.content for a read that has just happened. The session must be locked.

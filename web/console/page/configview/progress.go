@@ -45,6 +45,9 @@ func disturbance(r *page.Request, d ops.Disturbance) string {
 		}
 		return i18n.Fill(w.Kept, d.Key.DataID, d.KeyList())
 	case ops.OfReaders:
+		if len(d.Readers) == 0 {
+			return i18n.Fill(outcome.ReaderTextsIn(r.Words).MayBeNeeded, d.Key.DataID, firstNames(r, d.Unwatched, namesInSentence))
+		}
 		return i18n.Fill(outcome.ReaderTextsIn(r.Words).ReadBeforeDeletion, d.Key.DataID, readerNames(r, d.Readers, namesInSentence))
 	case ops.OfRollout:
 		subject = w.Rollout

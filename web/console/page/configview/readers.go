@@ -28,11 +28,15 @@ func ReaderName(r *page.Request, x ops.Reader) string {
 
 func readerNames(r *page.Request, list []ops.Reader, most int) string {
 	var names []string
-	for _, x := range list[:min(len(list), most)] {
+	for _, x := range list {
 		names = append(names, ReaderName(r, x))
 	}
-	if more := len(list) - most; more > 0 {
-		return i18n.Fill(outcome.ReaderTextsIn(r.Words).AndMore, strings.Join(names, ", "), r.Count(more))
+	return firstNames(r, names, most)
+}
+
+func firstNames(r *page.Request, names []string, most int) string {
+	if more := len(names) - most; more > 0 {
+		return i18n.Fill(outcome.ReaderTextsIn(r.Words).AndMore, strings.Join(names[:most], ", "), r.Count(more))
 	}
 	return strings.Join(names, ", ")
 }
@@ -81,13 +85,41 @@ func GetsLater(r *page.Request, list []ops.Reader) string {
 	return aboutReaders(r, list, w.AtRestart, w.AtRestartMany)
 }
 
-// Lacking returns the readers that haven't read the published version.
-func Lacking(list []ops.Reader) []ops.Reader {
-	return readersWhere(list, func(x ops.Reader) bool { return !x.HasCurrent })
+// WhoLacks says which readers lack the published version, and which may lack it. The sentences have no full stop.
+func WhoLacks(r *page.Request, list []ops.Reader) (sentences []string) {
+	if lacking := readersWhere(list, func(x ops.Reader) bool { return !x.HasCurrent }); len(lacking) > 0 {
+		sentences = append(sentences, GetsLater(r, lacking))
+	}
+	if mixed := readersWhere(list, mayHaveOlder); len(mixed) > 0 {
+		w := outcome.ReaderTextsIn(r.Words)
+		sentences = append(sentences, aboutReaders(r, mixed, w.MayHaveOlder, w.MayHaveOlderMany))
+	}
+	return sentences
+}
+
+func mayHaveOlder(x ops.Reader) bool { return x.MayHaveOlder }
+
+// RestartLabel says that a running reader lacks the published version, or may lack it. It is "" if none does.
+func RestartLabel(r *page.Request, list ...ops.Reader) string {
+	switch w := outcome.ReaderTextsIn(r.Words); {
+	case slices.ContainsFunc(list, ops.Reader.WaitsForRestart):
+		return w.WaitsForRestart
+	case slices.ContainsFunc(list, mayHaveOlder):
+		return w.MayNeedRestart
+	}
+	return ""
+}
+
+// aboutApps returns a sentence about some applications, or nothing if there are none.
+func aboutApps(r *page.Request, text string, names []string) []string {
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{i18n.Fill(text, firstNames(r, names, namesInSentence))}
 }
 
 // ReadSentences says who has read a configuration without subscribing to it, or since when it hasn't been read.
-func ReadSentences(r *page.Request, all ops.Readers, hasSubscribers bool) (sentences []string) {
+func ReadSentences(r *page.Request, all ops.Readers, watch ops.Watch, hasSubscribers bool) (sentences []string) {
 	w := outcome.ReaderTextsIn(r.Words)
 	add := func(text string) { sentences = append(sentences, text+w.FullStop) }
 	list := all.Unsubscribed()
@@ -98,7 +130,7 @@ func ReadSentences(r *page.Request, all ops.Readers, hasSubscribers bool) (sente
 	switch {
 	case len(running) > 0:
 		add(aboutReaders(r, running, w.AtStartup, w.AtStartupMany))
-	case len(list) > 0 && (list[0].IdleDays == 0 || all.WatchedMs != 0):
+	case len(list) > 0 && (list[0].IdleDays == 0 || watch.SinceMs != 0):
 		latest := readersWhere(list, func(x ops.Reader) bool { return x.IdleDays == list[0].IdleDays })
 		add(i18n.Fill(w.LastReadBy, daysAgo(r, list[0].IdleDays), readerNames(r, latest, namesInSentence)))
 	case len(list) > 0: // there may be later reads
@@ -106,11 +138,14 @@ func ReadSentences(r *page.Request, all ops.Readers, hasSubscribers bool) (sente
 	case hasSubscribers:
 	case all.IsPartial:
 		sentences = append(sentences, w.TooManyReads)
-	case all.WatchedMs != 0:
-		add(i18n.Fill(w.NotReadSince, date(r, all.WatchedMs)))
+	case watch.SinceMs != 0:
+		add(i18n.Fill(w.NotReadSince, date(r, watch.SinceMs)))
 	}
-	if lacking := Lacking(readersWhere(all.Unsubscribed(), isRunning)); len(lacking) > 0 {
-		add(GetsLater(r, lacking))
+	for _, text := range WhoLacks(r, readersWhere(all.Unsubscribed(), isRunning)) {
+		add(text)
+	}
+	if !hasSubscribers && len(all.Recent()) == 0 {
+		return slices.Concat(sentences, aboutApps(r, w.MustRestart, watch.MustRestart), aboutApps(r, w.Uncertain, watch.Uncertain))
 	}
 	return sentences
 }
@@ -132,16 +167,20 @@ func daysAgo(r *page.Request, days int) string {
 	return r.Words.Time.Ago(time.Duration(days) * 24 * time.Hour)
 }
 
-// DescribeGap says why a search for unread files leaves out some. It is "" if the record of reads is long enough.
+// DescribeGap says why a search for unread files leaves out some. It is "" if the record of reads is complete.
 func DescribeGap(r *page.Request, gap ops.ReadGap) string {
-	switch w := outcome.ReaderTextsIn(r.Words); {
+	w := outcome.ReaderTextsIn(r.Words)
+	var sentences []string
+	switch {
 	case !gap.IsShort:
-		return ""
-	case gap.WatchedMs == 0:
-		return w.NotAllRecorded
+	case len(gap.MustRestart) > 0:
+		sentences = aboutApps(r, w.LeftOutUntilRestart, gap.MustRestart)
+	case gap.SinceMs == 0:
+		sentences = []string{w.NotAllRecorded}
 	default:
-		return i18n.Fill(w.RecordedSince, date(r, gap.WatchedMs))
+		sentences = []string{i18n.Fill(w.RecordedSince, date(r, gap.SinceMs))}
 	}
+	return strings.Join(append(sentences, aboutApps(r, w.Uncertain, gap.Uncertain)...), " ")
 }
 
 // date returns the viewer's date at a time, such as "3 January".

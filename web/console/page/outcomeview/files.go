@@ -30,9 +30,12 @@ func OfFilesIn(
 	models, list := OfChanges(r, r.Ops.Outcomes.Current(r.Caller(), keys))
 	for i := range list {
 		x, own := &list[i], receipts[keys[i]]
+		if x.Clients+x.OnCanary > 0 { // other applications wait for a restart
+			x.Readers = nil
+		}
 		x.Clients, x.Received, x.OnCanary, x.Left = own.Clients, own.Received, 0, 0
 		x.Files, x.Last.Key = 1, keys[i]
-		if read, isRead := reads[keys[i]]; isRead {
+		if read, isRead := reads[keys[i]]; isRead && own.Clients == 0 {
 			x.Readers = []ops.Reader{read}
 		}
 		if len(missing) > 0 {

@@ -40,6 +40,7 @@ func Describe(r *page.Request, x *ops.Outcome) views.Model {
 		stage := configview.PhaseState(r, x.Phase)
 		b.add(stage.Kind, stage.Text).Minor = x.Phase == ops.PhasePublished
 		b.addDelivery()
+		b.addWaitingReaders()
 		b.addLeft()
 		b.addHealth()
 		b.addFailure()
@@ -116,16 +117,26 @@ func (b *builder) addDelivery() {
 // addReaders adds the applications that read the files of a change without subscribing.
 func (b *builder) addReaders() *views.Part {
 	p := b.add("off", configview.ReadBy(b.Request, b.x.Readers))
-	lacking := configview.Lacking(b.x.Readers)
-	if len(lacking) == 0 {
-		return p
-	}
-	p.Long = configview.GetsLater(b.Request, lacking)
+	p.Long = strings.Join(configview.WhoLacks(b.Request, b.x.Readers), " · ")
 	p.Title = p.Long
-	if slices.ContainsFunc(lacking, func(x ops.Reader) bool { return x.Runs }) {
-		p.Kind, p.Text = "wait", views.ReaderTextsIn(b.Words).WaitsForRestart
+	if label := configview.RestartLabel(b.Request, b.x.Readers...); label != "" {
+		p.Kind, p.Text = "wait", label
 	}
 	return p
+}
+
+// addWaitingReaders adds the running applications that lack a change, if addDelivery has described its subscribers instead.
+func (b *builder) addWaitingReaders() {
+	x := b.x
+	hasSubscribers := x.Clients+x.OnCanary+x.Left+len(x.Missing) > 0
+	if !hasSubscribers || configview.RestartLabel(b.Request, x.Readers...) == "" {
+		return
+	}
+	p := b.addReaders()
+	p.Minor = x.IsBroken()
+	if x.Files == 1 {
+		p.Href = page.ConfigURL(x.Last.Key, page.TabClients)
+	}
 }
 
 // addLeft mentions the clients that have disconnected without a sign of a crash. A line has room for that only if no
