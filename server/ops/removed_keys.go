@@ -47,7 +47,7 @@ func removedKeys(before, after Content) (keys []string) {
 	for _, s := range old {
 		name := withoutIndexes(s.Name)
 		hasValue := !slices.Contains([]string{"", "{}", "[]"}, s.Value)
-		if hasValue && !seen[name] {
+		if hasValue && name != "" && !seen[name] { // a list at the top level has no key that Spring could bind
 			seen[name] = true
 			keys = append(keys, withoutIndexes(laterDocument.ReplaceAllString(s.Key, "")))
 		}
