@@ -74,7 +74,8 @@ func TestListIsFilteredWithoutOperators(t *testing.T) {
 			t.Errorf("%q: %s, want %s", query, got, want)
 		}
 	}
-	s.get("/console/configs?type=toml&group=pay").is(200, "No configuration matches “group:pay type:toml”")
+	s.get("/console/configs?type=toml&group=pay").is(200, "No configuration matches “group:pay type:toml”").hides("Hidden values")
+	s.get("/console/configs?q=hunter22").is(200, "No configuration matches “hunter22”", "Hidden values are not searched.")
 	filtered := s.get("/console/configs?group=orders&type=yaml&sort=-name", "HX-Request", "true")
 	if got := filtered.Header.Get("HX-Replace-Url"); got != "/console/configs?group=orders&ns=public&sort=-name&type=yaml" {
 		t.Error(got)

@@ -375,6 +375,9 @@ func (v *view) addCount(m *configs.List, f filter, result ops.Found) error {
 		none.Text = i18n.Fill(w.NoneIn, searched, name)
 		none.Links = append(none.Links, configs.Link{Text: w.WidenAll, Href: f.href(v.Namespace)})
 	}
+	if f.text != "" {
+		none.Text += " " + components.SecretTextsIn(v.Words).NotSearched
+	}
 	none.Links = append(none.Links, configs.Link{Text: i18n.Fill(w.WidenClear, name), Href: page.ListURL(v.Namespace, "", false)})
 	m.NoResults = &none
 	return nil
