@@ -48,7 +48,8 @@ type ChangeStart string
 const (
 	StartSeen   ChangeStart = "started"
 	StartNotYet ChangeStart = "notYet"
-	// StartUnknown means that a client polls or has reconnected since the change, or that a node did not respond.
+	// StartUnknown means that a client polls or has reconnected since the change, that a reader which doesn't subscribe has read
+	// it, or that a node did not respond.
 	StartUnknown ChangeStart = "unknown"
 )
 
@@ -73,7 +74,7 @@ type Outcome struct {
 	// Left is Loss.Left. These clients aren't among the Clients.
 	Left int
 	// Readers are the applications that have read a file of a current change in the last 30 days, and don't subscribe to it.
-	// Of a file with clients, it has only the running applications that may lack the change. MayHaveReaders is Readers.IsPartial
+	// Of a file with clients, it has only the running applications that may lack the change. MayHaveReaders is Readers.MayLackSome
 	// for the files without clients.
 	Readers        []Reader
 	MayHaveReaders bool

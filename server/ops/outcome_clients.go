@@ -69,7 +69,7 @@ func (b *outcomeBatch) countClientsOnce(ctx context.Context, list []Outcome, cli
 	}
 }
 
-// addReaders sets Outcome.Readers in `list`.
+// addReaders sets Outcome.Readers in `list`, and corrects Outcome.Start, which so far covers only subscribers.
 func (b *outcomeBatch) addReaders(ctx context.Context, list []Outcome, clients []changeClients) {
 	var keys []config.Key
 	for _, c := range clients {
@@ -88,7 +88,10 @@ func (b *outcomeBatch) addReaders(ctx context.Context, list []Outcome, clients [
 			ofFiles = append(ofFiles, x.waitingFor(k))
 		}
 		joined := JoinReaders(ofFiles)
-		list[i].Readers, list[i].MayHaveReaders = joined.List, joined.IsPartial
+		list[i].Readers, list[i].MayHaveReaders = joined.List, joined.MayLackSome()
+		if list[i].Start == StartNotYet && slices.ContainsFunc(c.subscribed, x.mayHaveStartedWith) {
+			list[i].Start = StartUnknown
+		}
 	}
 }
 
@@ -97,7 +100,7 @@ func (b *outcomeBatch) addReaders(ctx context.Context, list []Outcome, clients [
 func JoinReaders(files []Readers) (all Readers) {
 	at := make(map[[2]string]int)
 	for _, file := range files {
-		all.IsPartial = all.IsPartial || file.IsPartial
+		all.IsPartial, all.MayBeNeeded = all.IsPartial || file.IsPartial, all.MayBeNeeded || file.MayBeNeeded
 		for _, r := range file.Unsubscribed() {
 			i, isListed := at[[2]string{r.App, r.User}]
 			if !isListed {

@@ -138,12 +138,34 @@ func isIdle(u clusterquery.Usage) bool { return len(u.Configs)+len(u.Services) =
 // didn't respond. See clusterquery.View for what the caller sees. Names come only from that part.
 func (o Clients) Processes(ctx context.Context, c Caller, namespace string) (list []Process, missing []clusterquery.MissingNode) {
 	all := o.d.Nodes.Connections(ctx)
-	seesAll := c.ViewsAllIn("") && ServiceList{o.d, c}.readable("", nil) == nil
-	if all.KeptMs == 0 || !seesAll {
+	if all.KeptMs == 0 || !o.SeesAll(c, "") {
 		return o.group(c, namespace, all), all.Missing
 	}
 	group := func() []Process { return slices.Clone(o.group(c, namespace, all)) } // Cloning drops the spare capacity before the list is cached.
 	return slices.Clone(cached(o.d.processes, uint64(all.KeptMs), group, namespace)), all.Missing
+}
+
+// ApplicationsOf returns the application of each connection whose process subscribes to one of `keys`, by the connection's ID. As
+// with Readers, a caller who may know whom a change reaches sees their names, also those that are inferred from a service.
+func (o Clients) ApplicationsOf(ctx context.Context, c Caller, keys []config.Key) map[string]string {
+	names, wanted := make(map[string]string), make(map[config.Key]bool)
+	for _, k := range keys {
+		wanted[k] = c.seesDelivery(k)
+	}
+	list, _ := o.Processes(ctx, Caller{d: o.d, mode: system}, "") // a missing node has no listeners either
+	for i := range list {
+		if p := &list[i]; slices.ContainsFunc(p.Configs, func(u clusterquery.ConfigUse) bool { return wanted[u.Key] }) {
+			for _, connection := range p.Connections {
+				names[connection.ID] = p.App
+			}
+		}
+	}
+	return names
+}
+
+// SeesAll reports whether the caller may see all instances and clients of a namespace ("" for all).
+func (o Clients) SeesAll(c Caller, namespace string) bool {
+	return c.ViewsAllIn(namespace) && ServiceList{o.d, c}.readable(namespace, nil) == nil
 }
 
 // CountedMs returns when the latest result of Processes was collected, if there are so many clients that the result is cached for some

@@ -51,18 +51,29 @@ func (p *Process) oldestStartMs() (ms int64, isExact bool) {
 	return ms, isExact
 }
 
+// connectedMs returns when the oldest connection of p was opened.
+func (p *Process) connectedMs() int64 {
+	byAge := func(a, b *clusterquery.Connection) int { return cmp.Compare(a.ConnectedMs, b.ConnectedMs) }
+	return slices.MinFunc(p.Connections, byAge).ConnectedMs
+}
+
+// mustRestart reports whether an application may have read files that the record lacks.
+func mustRestart(s readers.Start) bool { return s.Sight == readers.Early || s.Sight == readers.Unseen }
+
+// mayBeNeeded reports whether a running application that wasn't seen starting may have read a file. It can't have read one that
+// is newer than its connections.
+func (x *readRecord) mayBeNeeded(k config.Key) bool {
+	e := Configs{x.d}.formal(k)
+	if e == nil || x.d.Reads == nil || x.d.Timeline.WatchedMs() == 0 {
+		return false
+	}
+	return slices.ContainsFunc(x.starts()[k.Namespace], func(s readers.Start) bool { return mustRestart(s) && e.CreatedMs < s.ConnectedMs })
+}
+
 // OldestStartMs implements readers.Fleet.
 func (f readerFleet) OldestStartMs(r *timeline.Reader) int64 {
 	var starts []int64
-	if r.App == "" {
-		for _, ip := range r.Hosts {
-			for _, p := range f.byHost()[ip] {
-				if ms, _ := p.oldestStartMs(); p.App == "" {
-					starts = append(starts, ms)
-				}
-			}
-		}
-	} else if a := f.byApp()[r.App]; a != nil {
+	if a := f.byApp()[r.App]; a != nil && r.App != "" {
 		starts = slices.Collect(maps.Values(a.oldestStartMs))
 		if ms, isHere := a.oldestStartMs[r.Namespace]; isHere {
 			starts = []int64{ms}
@@ -127,8 +138,11 @@ func (f readerFleet) Starts(record []*timeline.Reader) []readers.Start {
 			if isStored[id] || all[id].Sight == readers.Seen {
 				continue
 			}
-			if sight := f.sightOf(p, namespace, reads[id]); sight > all[id].Sight {
-				all[id] = readers.Start{ReaderID: timeline.ReaderID{Namespace: namespace, App: id.app}, IP: p.IP, Sight: sight}
+			if sight := f.sightOf(p, namespace, reads[id]); sight != 0 {
+				all[id] = readers.Start{
+					ReaderID: timeline.ReaderID{Namespace: namespace, App: id.app}, IP: p.IP,
+					Sight: max(sight, all[id].Sight), ConnectedMs: max(p.connectedMs(), all[id].ConnectedMs),
+				}
 			}
 		}
 	}
@@ -200,13 +214,13 @@ func (x *readRecord) watchOf(namespace string) (w Watch) {
 	w.SinceMs = max(x.d.Timeline.WatchedMs(), x.lostUntilMs(namespace))
 	isSeen := make(map[string]bool)
 	for _, s := range x.starts()[namespace] {
-		switch s.Sight {
-		case readers.Seen:
+		switch {
+		case s.Sight == readers.Seen:
 			isSeen[s.App] = true
-		case readers.Unknown:
-			w.Uncertain = append(w.Uncertain, cmp.Or(s.App, s.IP))
-		default:
+		case mustRestart(s):
 			w.MustRestart = append(w.MustRestart, cmp.Or(s.App, s.IP))
+		default:
+			w.Uncertain = append(w.Uncertain, cmp.Or(s.App, s.IP))
 		}
 	}
 	for _, r := range x.byNamespace[namespace] {

@@ -52,6 +52,8 @@ type Reader struct {
 	IdleDays int
 	// Runs means that it has clients now that may depend on the file, and Subscribes that one of them subscribes to the file.
 	Runs, Subscribes bool
+	// MayRun takes the place of Runs for a reader without a name, of which it is only known that some client runs on its host.
+	MayRun bool
 	// HasCurrent means that one of its clients has read the published version.
 	HasCurrent bool
 	// MayHaveOlder means that, although it HasCurrent, a process that read an earlier version may still be running.
@@ -70,7 +72,12 @@ type Readers struct {
 	List []Reader
 	// IsPartial means that an application that reads too many files to record may be using this one, too.
 	IsPartial bool
+	// MayBeNeeded means that there are no recent readers, but an application that wasn't seen starting may have read it.
+	MayBeNeeded bool
 }
+
+// MayLackSome reports whether a running application may use the configuration, although List lacks it.
+func (r Readers) MayLackSome() bool { return r.IsPartial || r.MayBeNeeded }
 
 // Recent returns the readers of the last 30 days.
 func (r Readers) Recent() []Reader {
@@ -89,7 +96,7 @@ type readRecord struct {
 	byNamespace map[string][]*timeline.Reader
 	fleet       readerFleet
 	missing     []clusterquery.MissingNode
-	// starts has the result of Fleet.Starts by namespace. It needs a record that isn't limited to some keys.
+	// starts has the result of Fleet.Starts by namespace.
 	starts func() map[string][]readers.Start
 }
 
@@ -110,7 +117,12 @@ func (d *Deps) readRecordOf(ctx context.Context, f readers.Filter) *readRecord {
 	}
 	x.starts = sync.OnceValue(func() map[string][]readers.Start {
 		all := make(map[string][]readers.Start)
-		for _, s := range x.fleet.Starts(record) {
+		list := x.fleet.Starts(record)
+		if len(f.Keys) > 0 && slices.ContainsFunc(list, mustRestart) { // the unsaved read of another file may show a start
+			others, _ := d.Nodes.UnsavedReads(ctx, readers.Filter{Namespace: f.Namespace})
+			list = x.fleet.Starts(readers.Merge(d.Timeline.Readers(), others, x.fleet))
+		}
+		for _, s := range list {
 			all[s.Namespace] = append(all[s.Namespace], s)
 		}
 		return all
@@ -153,7 +165,9 @@ func (x *readRecord) describe(r *timeline.Reader, f timeline.Read) Reader {
 	if !out.Subscribes {
 		out.IdleDays = x.daysSince(readers.UsedMs(f, ranMs))
 	}
-	out.Runs = out.Subscribes || runs && readers.UsedMs(f, ranMs) >= ranMs
+	inUse := runs && readers.UsedMs(f, ranMs) >= ranMs
+	out.Runs = out.Subscribes || inUse && r.App != ""
+	out.MayRun = inUse && !out.Runs
 	if e := (Configs{x.d}).formal(k); e != nil {
 		out.HasCurrent = f.ReadMs != 0 && f.Revision >= e.Revision
 		hadBoth := out.HasCurrent && f.HadOlder && out.Runs && !out.Subscribes
@@ -173,7 +187,21 @@ func (x *readRecord) of(k config.Key) (out Readers) {
 		}
 	}
 	slices.SortFunc(out.List, compareReaders)
+	out.MayBeNeeded = len(x.missing)+len(out.Recent()) == 0 && x.mayBeNeeded(k)
 	return out
+}
+
+// mayHaveStartedWith reports whether a reader that may be running has read the published version of a file without subscribing.
+func (x *readRecord) mayHaveStartedWith(k config.Key) bool {
+	e := Configs{x.d}.formal(k)
+	return e != nil && slices.ContainsFunc(x.byNamespace[k.Namespace], func(r *timeline.Reader) bool {
+		f, found := r.Find(k.Group, k.DataID)
+		if !found || f.Revision < e.Revision {
+			return false
+		}
+		reader := x.describe(r, f)
+		return reader.MayRun || reader.Runs && !reader.Subscribes
+	})
 }
 
 // waitingFor returns the running applications that may lack the published version of a file with subscribers. Most of its readers

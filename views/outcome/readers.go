@@ -14,7 +14,7 @@ type ReaderTexts struct {
 	LastReadBy                                                string // time, names
 	NotReadSince                                              string // date
 	ReadBeforeDeletion                                        string // data ID, names
-	WaitsForRestart, TooManyReads                             string
+	WaitsForRestart, TooManyReads, ReadsUnknown               string
 	NotAllRecorded, MayNeedRestart                            string
 	MayHaveOlder, MayHaveOlderMany                            string // names
 	MustRestart, LeftOutUntilRestart, Uncertain               string // names
@@ -43,6 +43,7 @@ var readerTexts = i18n.Add(&ReaderTexts{
 	ReadBeforeDeletion:  "%s was read in the last 30 days by %s, which may fail to start without it.",
 	WaitsForRestart:     "Waits for a restart",
 	TooManyReads:        "This namespace has more reads than Nacre records, so an application may be using this configuration.",
+	ReadsUnknown:        "Not all reads are recorded, so a running application may be using this configuration.",
 	NotAllRecorded:      "Not all reads are recorded, so configurations that may have been read are left out.",
 	RecordedSince:       "All reads are recorded only since %s, so configurations that may have been read are left out.",
 	MayNeedRestart:      "May need a restart",
@@ -71,6 +72,7 @@ var readerTexts = i18n.Add(&ReaderTexts{
 	ReadBeforeDeletion:  "%s 在最近 30 天内被 %s 读取过，删除后这些应用可能无法启动。",
 	WaitsForRestart:     "等待重启",
 	TooManyReads:        "此命名空间的读取超出了 Nacre 的记录上限，因此可能有应用正在使用此配置。",
+	ReadsUnknown:        "读取记录不完整，因此可能有运行中的应用正在使用此配置。",
 	NotAllRecorded:      "读取记录不完整，因此未列出可能被读取过的配置。",
 	RecordedSince:       "完整的读取记录始于 %s，因此未列出可能被读取过的配置。",
 	MayNeedRestart:      "可能需要重启",

@@ -7,6 +7,7 @@ type Texts struct {
 	Search, ShowAll, ShowTroubled, NoApplications, NoneFound        string
 	NoFailures, FailingApps, WaitingApps                            string
 	ChecksPassed, Running, Connected, NotChecked, Nothing, NotKnown string
+	NothingVisible                                                  string
 	Online, OnlineAndOffline, OnlyOffline, NoInstances, Clients     string
 	FailingOf, FailedStarts, Unclear, ClientsOf, LacksChange        string
 	Incident, Lost, Failing, Offline, NotReceived                   string
@@ -51,6 +52,7 @@ var texts = i18n.Add(&Texts{
 	Connected:        "Connected.",
 	NotChecked:       "Not checked",
 	Nothing:          "No instances or clients",
+	NothingVisible:   "No instances or clients that you may view",
 	NotKnown:         "Health not checked.",
 	Online:           "%s instance{|s} online.",
 	OnlineAndOffline: "%s instance{|s} online, %s offline.",
@@ -139,6 +141,7 @@ var texts = i18n.Add(&Texts{
 	Connected:        "已连接。",
 	NotChecked:       "未检查",
 	Nothing:          "没有实例或客户端",
+	NothingVisible:   "没有你有权查看的实例或客户端",
 	NotKnown:         "未做健康检查。",
 	Online:           "%s 个实例在线。",
 	OnlineAndOffline: "%s 个实例在线，%s 个已下线。",

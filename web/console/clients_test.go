@@ -325,4 +325,6 @@ func TestApplicationsAreFoundWithoutSetup(t *testing.T) {
 	reader.get("/console/application?all=1&name=sales").is(200, "cart").hides("key")
 	reader.get("/console/application?all=1&name=vault").is(200, "No instances or clients").hides("10.0.0.3")
 	shop.get("/console/applications?all=1").is(200, "Unnamed 2 clients").hides("sales") // may not read the service
+	shop.get("/console/application?all=1&name=sales").is(200, "No instances or clients that you may view")
+	shop.get("/console/config/clients?ns=dev&group=shop&dataId=cart").is(200, "sales").hides("Unnamed", "vault")
 }

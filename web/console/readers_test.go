@@ -3,6 +3,7 @@ package console_test
 import (
 	"fmt"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -136,18 +137,23 @@ func TestWatchWaitsForApplicationsThatStartedBeforeIt(t *testing.T) {
 	s.connectSDK("8", "report", "billing.yml")
 	s.get(search).is(200, "may have been read at startup by billing are left out").hides("shared.yml", "idle.yml", "gateway")
 	s.get(filePage("", "shared.yml")).is(200, "It may have been read at startup by billing. Restart").hides("Not read since", "No clients")
+	s.get("/console/configs?q=shared").is(200, "Clients unknown").hides("No clients")
+	s.get("/").is(200, "shared.yml Clients unknown")
+	s.publish("public", "g", "new.yml", "a: 1\n", "alice")
+	s.get("/console/activity?q=new.yml").is(200, "No clients")
 	row := page.RowID(config.Key{Namespace: "public", Group: "g", DataID: "shared.yml"})
 	s.get(page.PathDelete+"?"+url.Values{"ns": {"public"}, "row": {row}}.Encode()).is(200, "shared.yml may be needed by billing")
 
 	old.Close()
 	s.get(search).is(200, "Not all reads are recorded").hides("shared.yml", "idle.yml")
 	restarted := s.connectSDK("3", "billing", "shared.yml", "billing.yml")
-	s.get(search).is(200, "1 of 3", "idle.yml").hides("left out")
+	s.get(search).is(200, "1 of 4", "idle.yml").hides("left out")
 	s.storeReads()
 	restarted.Close()
 	s.connectSDK("4", "billing")
-	s.get(search).is(200, "1 of 3", "idle.yml").hides("left out")
+	s.get(search).is(200, "1 of 4", "idle.yml").hides("left out")
 	s.get(filePage("", "idle.yml")).is(200, "Not read since").hides("Restart")
+	s.get("/console/configs?q=idle").is(200).hides("Clients unknown")
 }
 
 func TestWatchOfClientsOverHTTP(t *testing.T) {
@@ -227,6 +233,57 @@ func TestOutcomeNamesEveryWaitingApplication(t *testing.T) {
 	s.get("/console/configs?q=0.yml").is(200, "0/1 received", "Waits for a restart")
 	s.get("/console/application?ns=public&name=stock").is(200).hides("Waits for a restart")
 	s.get("/console/application?ns=public&name=stock&tab=keys").is(200, "2 0/1 received")
+}
+
+func TestSubscriberDoesNotSpeakForReaders(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	k := config.Key{Namespace: "public", Group: "g", DataID: "shared.yml"}
+	s.publish("public", "g", k.DataID, "a: 1\n", "alice")
+	s.register("other", "127.0.0.9", 80, "ephemeral", "false")
+	old := s.connectSDK("1", "billing", k.DataID)
+	subscriber := s.connectSDK("2", "stock", k.DataID)
+	subscriber.listen(k, "a: 1\n")
+	s.publish("public", "g", k.DataID, "a: 2\n", "alice")
+	s.readOn(subscriber, "stock", k.DataID)
+	subscriber.listen(k, "a: 2\n")
+	green := regexp.MustCompile(`class="[^"]*\bgood\b[^>]*>(\s|<[^>]*>)*1/1`)
+	lists := []string{"/console/configs", "/console/activity?kind=change"}
+	for _, path := range lists {
+		if green.MatchString(s.get(path).is(200, "1/1", "Waits for a restart").body) {
+			t.Errorf("%s has a green count, although billing waits for a restart", path)
+		}
+	}
+	s.get(filePage("", k.DataID)).is(200, notStartedNote)
+
+	s.connectSDK("3", "billing", k.DataID)
+	s.get(filePage("", k.DataID)).is(200, "billing has read this version").hides(notStartedNote)
+	old.Close()
+	s.get(filePage("", k.DataID)).is(200).hides(notStartedNote, "restart")
+	for _, path := range lists {
+		if !green.MatchString(s.get(path).body) {
+			t.Errorf("%s has no green count after the restart", path)
+		}
+	}
+}
+
+func TestReaderWithoutANameIsNotKnownToRun(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t, servertest.With(withAuth))
+	k := config.Key{Namespace: "public", Group: "g", DataID: "shared.yml"}
+	s.publish("public", "g", k.DataID, "a: 1\n", "alice")
+	crashed := s.Ops().CallerOf(s.Users().User("nacos"), ops.Origin{SDK: true, IP: "127.0.1.1", Connection: "gone"})
+	if _, err := s.Ops().Configs.Serve(crashed, k, canary.Client{}); err != nil {
+		t.Fatal(err)
+	}
+	s.storeReads()
+	s.connectSDK("1", "billing").Published()
+	s.publish("public", "g", k.DataID, "a: 2\n", "alice")
+	s.later(40 * 24 * time.Hour)
+	s.login()
+	s.get(filePage("/clients", k.DataID)).is(200, "Read by nacos.", "nacos Last read 40 days ago").hides("restart", "at startup", "today")
+	s.get("/console/configs").is(200, "Read by nacos").hides("Waits for a restart")
+	s.get("/console/configs?q=read:>30d").is(200).hides("shared.yml", "left out")
 }
 
 func TestReadersOfAllNodes(t *testing.T) {

@@ -35,13 +35,14 @@ const (
 type Fleet interface {
 	// NameOf returns the application of an SDK that names none, "" if it is unknown. isConnected means that it may get a name later.
 	NameOf(*Unsaved) (app string, isConnected bool)
-	// Runs reports whether a reader has clients, and whether these have subscriptions or instances in its namespace.
+	// Runs reports whether a reader has clients, and whether these have subscriptions or instances in its namespace. For a reader
+	// without a name, this is a guess: any client at one of its addresses counts.
 	Runs(*timeline.Reader) (runs, isResident bool)
 	// Subscriptions returns the configurations that each application subscribes to. The clients without a name are the application "".
 	Subscriptions() map[string]map[resource.ConfigKey]bool
 	// Starts returns the running applications that may read configurations, except those whose start the record has.
 	Starts(record []*timeline.Reader) []Start
-	// OldestStartMs returns a time before which no running process of a reader has started, or math.MaxInt64 if none runs.
+	// OldestStartMs returns a time before which no running process of a reader has started, or math.MaxInt64 if none is known.
 	OldestStartMs(*timeline.Reader) int64
 	// IsComplete reports whether all nodes have responded.
 	IsComplete() bool
@@ -66,6 +67,8 @@ type Start struct {
 	timeline.ReaderID
 	IP    string
 	Sight Sight
+	// ConnectedMs is when its first connection was opened. With several processes, it is the latest of their times.
+	ConnectedMs int64
 }
 
 // Config has what a Recorder needs. All fields are required.

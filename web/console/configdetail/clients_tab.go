@@ -96,7 +96,7 @@ func (v *view) listeners() error {
 func (v *view) namedListeners(state string) (clusterquery.Listeners, error) {
 	x, err := v.Ops.Clients.Listeners(v.Ctx.UserContext(), v.Caller(), v.key, filter(state), 1, ops.AllListeners)
 	for i := range x.Rows {
-		x.Rows[i].Client.App = v.applications.Of(v.Request, v.key.Namespace, &x.Rows[i].Client)
+		x.Rows[i].Client.App = v.applications.Of(v.Request, &x.Rows[i].Client)
 	}
 	return x, err
 }

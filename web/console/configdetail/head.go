@@ -34,7 +34,7 @@ func routes(r *page.Router) {
 			if err != nil {
 				return err
 			}
-			return serve(&view{Request: r, key: k})
+			return serve(&view{Request: r, key: k, applications: clientview.Applications{Files: []config.Key{k}}})
 		}
 	}
 	r.Get(page.PathConfig, on((*view).content))

@@ -63,6 +63,8 @@ func (v *view) idleText(e entry, f *fleet) string {
 		return w.NoInstances
 	case len(f.missing) > 0:
 		return v.Words.Clients.Unknown
+	case !v.Ops.Clients.SeesAll(v.Caller(), v.Scope()):
+		return w.NothingVisible
 	case e.GoneMs > 0:
 		return i18n.Fill(w.NothingSince, serviceview.Minute(v.Request, e.GoneMs))
 	default:

@@ -70,7 +70,7 @@ func InPlaceOfNoClients(r *page.Request, all ops.Readers) string {
 	switch list := all.Unsubscribed(); {
 	case len(list) > 0:
 		return ReadBy(r, list)
-	case all.IsPartial:
+	case all.MayLackSome():
 		return r.Words.Clients.ClientsUnknown
 	}
 	return ""
@@ -130,6 +130,8 @@ func ReadSentences(r *page.Request, all ops.Readers, watch ops.Watch, hasSubscri
 	switch {
 	case len(running) > 0:
 		add(aboutReaders(r, running, w.AtStartup, w.AtStartupMany))
+	case slices.ContainsFunc(list, func(x ops.Reader) bool { return x.MayRun }): // its IdleDays rest on a guess
+		add(ReadBy(r, list))
 	case len(list) > 0 && (list[0].IdleDays == 0 || watch.SinceMs != 0):
 		latest := readersWhere(list, func(x ops.Reader) bool { return x.IdleDays == list[0].IdleDays })
 		add(i18n.Fill(w.LastReadBy, daysAgo(r, list[0].IdleDays), readerNames(r, latest, namesInSentence)))
@@ -153,11 +155,15 @@ func ReadSentences(r *page.Request, all ops.Readers, watch ops.Watch, hasSubscri
 // DescribeRead says when a reader that doesn't subscribe has read a configuration.
 func DescribeRead(r *page.Request, x ops.Reader) string {
 	w := outcome.ReaderTextsIn(r.Words)
-	if !x.Runs {
-		return i18n.Fill(w.LastRead, daysAgo(r, x.IdleDays))
-	}
 	const day = 24 * time.Hour
-	return i18n.Fill(w.ReadAtStartup, daysAgo(r, int(r.Now.Truncate(day).Sub(time.UnixMilli(x.ReadMs).Truncate(day))/day)))
+	days := int(r.Now.Truncate(day).Sub(time.UnixMilli(x.ReadMs).Truncate(day)) / day)
+	switch {
+	case x.Runs:
+		return i18n.Fill(w.ReadAtStartup, daysAgo(r, days))
+	case x.MayRun:
+		return i18n.Fill(w.LastRead, daysAgo(r, days))
+	}
+	return i18n.Fill(w.LastRead, daysAgo(r, x.IdleDays))
 }
 
 func daysAgo(r *page.Request, days int) string {

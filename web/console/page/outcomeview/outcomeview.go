@@ -91,7 +91,7 @@ func (b *builder) addDelivery() {
 		p = b.addReaders()
 	case x.Clients == 0 && x.MayHaveReaders:
 		p = b.add("off", b.Words.Clients.ClientsUnknown)
-		p.Title = views.ReaderTextsIn(b.Words).TooManyReads
+		p.Title = views.ReaderTextsIn(b.Words).ReadsUnknown
 	case x.Clients == 0:
 		p = b.add("off", b.w.NoClients)
 		p.Title = b.w.NoClientsHint
@@ -102,6 +102,9 @@ func (b *builder) addDelivery() {
 		p.Long = received
 		p.Title = b.passedHint()
 		p.Minor = x.Health == ops.HealthFailed
+		if configview.RestartLabel(b.Request, x.Readers...) != "" { // the count covers only subscribers
+			p.Kind = "off"
+		}
 	}
 	if x.IsBroken() {
 		p.Kind, p.Minor = "off", true

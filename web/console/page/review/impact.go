@@ -53,11 +53,7 @@ func (r *Review) answer(files []File) string {
 
 // CountClients gives each file the number of its clients.
 func (r *Review) CountClients() {
-	keys := make([]config.Key, len(r.Files))
-	for i := range r.Files {
-		keys[i] = r.Files[i].Change.Key
-	}
-	for i, count := range r.Ops.Clients.SyncCountsWithLost(r.Ctx.UserContext(), r.Caller(), keys) {
+	for i, count := range r.Ops.Clients.SyncCountsWithLost(r.Ctx.UserContext(), r.Caller(), keysOfFiles(r.Files)) {
 		r.missing = clusterquery.JoinMissing(r.missing, count.Missing)
 		if count.Listeners > 0 {
 			r.Files[i].Clients = i18n.Fill(publish.TextsIn(r.Words).Clients, r.ClientCount(count.Listeners, count.Missing))
@@ -80,11 +76,16 @@ func (r *Review) Impact(files []File) publish.Impact {
 		text, none, m.Receivers = w.CanaryReceivers, w.CanaryNoReceivers, short.OfCanary
 	}
 	noClients := short.NoClients
-	if readers := r.readersOf(files); !isCanary && (len(readers.List) > 0 || readers.IsPartial) {
+	if readers := r.readersOf(files); !isCanary && (len(readers.List) > 0 || readers.MayLackSome()) {
 		words := outcomes.ReaderTextsIn(r.Words)
-		none, noClients, m.Readers = "", words.NoSubscribers, words.TooManyReads
-		if len(readers.List) > 0 {
+		none, noClients = "", words.NoSubscribers
+		switch {
+		case len(readers.List) > 0:
 			m.Readers = configview.GetsLater(r.Request, readers.List) + words.FullStop
+		case readers.IsPartial:
+			m.Readers = words.TooManyReads
+		default:
+			none = words.NoSubscribers + words.FullStop
 		}
 	}
 	files = slices.DeleteFunc(slices.Clone(files), func(f File) bool { return f.Clients == "" })
@@ -97,7 +98,7 @@ func (r *Review) Impact(files []File) publish.Impact {
 	clients := make(map[string]bool)
 	onCanary := make(map[string]bool)
 	apps := make(map[string]int)
-	var applications clientview.Applications
+	applications := clientview.Applications{Files: keysOfFiles(files)}
 	for i := range files {
 		ch := &files[i].Change
 		bypassed := r.manualCanaries(ch)
@@ -112,7 +113,7 @@ func (r *Review) Impact(files []File) publish.Impact {
 				continue
 			}
 			clients[id] = true
-			apps[cmp.Or(applications.Of(r.Request, ch.Key.Namespace, &l.Client), w.NoApp)]++
+			apps[cmp.Or(applications.Of(r.Request, &l.Client), w.NoApp)]++
 		}
 	}
 	m.Absent = r.AbsentNodes(r.missing)
@@ -146,11 +147,15 @@ func (r *Review) Impact(files []File) publish.Impact {
 
 // readersOf returns the applications that read some of the files without subscribing.
 func (r *Review) readersOf(files []File) ops.Readers {
+	return ops.JoinReaders(slices.Collect(maps.Values(configview.ReadersOf(r.Request, keysOfFiles(files)...))))
+}
+
+func keysOfFiles(files []File) []config.Key {
 	keys := make([]config.Key, len(files))
 	for i := range files {
 		keys[i] = files[i].Change.Key
 	}
-	return ops.JoinReaders(slices.Collect(maps.Values(configview.ReadersOf(r.Request, keys...))))
+	return keys
 }
 
 // manualCanaries returns the names of the canaries that outlast a change. Rollouts get it by a merge.
