@@ -173,7 +173,9 @@ func describeOutcome(x *apitypes.Outcome) string {
 	add(x.Stage != "published", "%s", stage)
 	add(isCurrent && x.Incomplete, "delivery unknown")
 	add(isCurrent && len(x.Unreached) > 0, "no response from %s", apitypes.NamesOf(x.Unreached))
-	add(isCurrent && !x.Incomplete && x.Clients+len(x.Readers) == 0, "no clients")
+	hasNoKnownClients := isCurrent && !x.Incomplete && x.Clients+len(x.Readers) == 0
+	add(hasNoKnownClients && x.MayHaveReaders, "clients unknown")
+	add(hasNoKnownClients && !x.MayHaveReaders, "no clients")
 	for _, name := range x.Readers {
 		add(isCurrent, "%s reads it without subscribing", cmp.Or(name, "an unnamed client"))
 	}

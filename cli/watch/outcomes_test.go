@@ -17,6 +17,7 @@ func TestDescribeOutcome(t *testing.T) {
 	}
 	for want, x := range map[string]apitypes.Outcome{
 		"4 of 6 received, checking":                            {Stage: "published", Clients: 6, Received: 4, Health: "checking"},
+		"clients unknown":                                      {Stage: "published", MayHaveReaders: true},
 		"delivery unknown, health unknown":                     {Stage: "published", Clients: 2, Received: 2, Incomplete: true, Health: "unknown"},
 		"6 of 6 received, failed: 5 of 6 instances of orders":  {Stage: "published", Clients: 6, Received: 6, Health: "failed", Failure: &failure},
 		"undone by anna, orders recovered after 4m0s":          {Stage: "undone", Undo: &apitypes.ChangeRef{Operator: "anna"}, Health: "failed", Failure: &ended},

@@ -139,6 +139,7 @@ func TestWatchWaitsForApplicationsThatStartedBeforeIt(t *testing.T) {
 	s.get(filePage("", "shared.yml")).is(200, "It may have been read at startup by billing. Restart").hides("Not read since", "No clients")
 	s.get("/console/configs?q=shared").is(200, "Clients unknown").hides("No clients")
 	s.get("/").is(200, "shared.yml Clients unknown")
+	s.get("/nacre/v1/outcome?group=g&dataId=shared.yml").is(200, `"mayHaveReaders":true`)
 	s.publish("public", "g", "new.yml", "a: 1\n", "alice")
 	s.get("/console/activity?q=new.yml").is(200, "No clients")
 	row := page.RowID(config.Key{Namespace: "public", Group: "g", DataID: "shared.yml"})

@@ -20,6 +20,8 @@ type Outcome struct {
 
 	Readers []string `json:"readers,omitempty" doc:"recent readers that don't subscribe, empty if unnamed; beside clients, those that wait"`
 
+	MayHaveReaders bool `json:"mayHaveReaders,omitempty" doc:"a running application may use the file, although no read of it is recorded"`
+
 	Start string `json:"start,omitempty" enum:"started,notYet,unknown" doc:"whether a running process has started with the change; unknown if a client polls or has reconnected since; missing if it has no clients"`
 
 	Health   string    `json:"health" enum:",checking,healthy,notChecked,unknown,degraded,failed" doc:"degraded: a service that uses the configuration fails for another reason; empty if there is nothing to judge"`

@@ -63,7 +63,7 @@ func outcomeOf(nid int64, x *ops.Outcome) apitypes.Outcome {
 		Change: nid, Namespace: k.Namespace, Group: k.Group, DataID: k.DataID, Revision: x.Last.Revision, AtMs: x.Last.AtMs, Stage: string(x.Phase),
 		Clients: x.Clients, Received: x.Received, Lost: x.Lost, OnCanary: x.OnCanary, Health: string(x.Health), Checked: x.Checked,
 		Incomplete: len(x.Missing) > 0, Unreached: unreached(x.Missing), Start: string(x.Start), Undo: changeRef(x.Undo),
-		Readers: ops.ReaderNames(x.Readers),
+		Readers: ops.ReaderNames(x.Readers), MayHaveReaders: x.MayHaveReaders,
 	}
 	if x.Failure != nil {
 		out.Failure = new(failureOf(x.Failure))
