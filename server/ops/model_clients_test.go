@@ -73,7 +73,7 @@ func (m *model) hasFix(k config.Key, before *config.Item) bool {
 	return bytes.Contains(m.Configs.formal(k).Content, fixPattern.Find(before.Formal.Content))
 }
 
-// promoteApprovedCanary plays a sequence that is too long to be drawn reliably.
+// promoteApprovedCanary starts, widens and promotes a canary with one approval. That sequence is too long to be drawn reliably.
 func (m *model) promoteApprovedCanary() {
 	k := m.keys[0]
 	ch := put(k, m.sent(k, "version: 0\npassword: pw-top-0\n"))
@@ -85,7 +85,12 @@ func (m *model) promoteApprovedCanary() {
 	x.reviewer = m.user
 	m.need(m.act(x, ActPublish, 0))
 	m.check()
-	_, err := m.Configs.Promote(m.t.Context(), m.caller(), CanaryPromotion{Key: k, Gray: "beta"})
+	wider := asCanary(put(k, ""), "beta", "10.0.0.1,10.0.0.2")
+	wider.From, wider.Replaces = m.Configs.current(k, "beta"), "beta"
+	_, err := m.Configs.Write(m.t.Context(), m.caller(), wider)
+	m.need(err)
+	m.check()
+	_, err = m.Configs.Promote(m.t.Context(), m.caller(), CanaryPromotion{Key: k, Gray: "beta"})
 	m.need(err)
 	m.check()
 	m.checkHeld(ch)

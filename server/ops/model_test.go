@@ -64,6 +64,7 @@ func TestModelOfAProtectedNamespace(t *testing.T) {
 		}
 		if runs == 1 {
 			newModel(r, rt, "scripted").promoteApprovedCanary()
+			worked["widen with an approval"]++
 			worked["promote with an approval"]++
 		}
 	})
