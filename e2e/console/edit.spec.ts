@@ -436,10 +436,11 @@ test("the editor has the focus where browsers ignore autofocus", async ({ page }
 });
 
 test("the editor fills the window, and nothing hides the problems", async ({ page }) => {
-  await server.publish("fill.json", "{}", { type: "json" });
   for (const [width, height] of [[1440, 900], [390, 844]] as const) {
+    const name = `fill-${width}.json`; // the last page's draft may arrive after this page has loaded
+    await server.publish(name, "{}", { type: "json" });
     await page.setViewportSize({ width, height });
-    await page.goto(configPath("fill.json", "edit"));
+    await page.goto(configPath(name, "edit"));
     await write(page, `{${'"a": 1,\n'.repeat(30)}`);
     await page.locator("#problems summary").click();
     const isLastProblemVisible = () =>
