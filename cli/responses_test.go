@@ -26,6 +26,11 @@ func answer(status int, body string) http.HandlerFunc {
 // serve returns a shell for a server of this version that answers with h.
 func serve(t *testing.T, h http.HandlerFunc) *clitest.Shell {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		// Another test's gRPC client may still be reconnecting to a server that had this port. Commands never send this preface.
+		if r.Method == "PRI" {
+			http.Error(w, "HTTP/2 is not supported", http.StatusHTTPVersionNotSupported)
+			return
+		}
 		w.Header().Set(apitypes.HeaderVersion, version.Get().Label())
 		h(w, r)
 	}))
