@@ -155,7 +155,7 @@ func (e *Config) readKeys() []fileKey {
 		for n < len(settings) && continuesList(first, settings[n]) {
 			n++
 		}
-		if name == "" { // what describes the file itself competes with nothing
+		if name == "" { // keys such as the profile or the imports never override those of another file
 			name = withoutIndexes(first.Name) + " " + e.Key.String()
 		}
 		keys = append(keys, fileKey{name: name, key: withoutIndexes(first.Field), profile: first.Profile, value: joinItems(settings[:n])})

@@ -146,7 +146,7 @@ func (o Clients) Processes(ctx context.Context, c Caller, namespace string) (lis
 }
 
 // ApplicationsOf returns the application of each connection whose process subscribes to one of `keys`, by the connection's ID. As
-// with Readers, a caller who may know whom a change reaches sees their names, also those that are inferred from a service.
+// with Readers, a caller who may view or change a file sees these names, even if they are inferred from a service.
 func (o Clients) ApplicationsOf(ctx context.Context, c Caller, keys []config.Key) map[string]string {
 	names, wanted := make(map[string]string), make(map[config.Key]bool)
 	for _, k := range keys {

@@ -85,7 +85,7 @@ func (o Requests) CommentedLines(ctx context.Context, c Caller, r *review.Reques
 	return found, nil
 }
 
-// earlierLine is a line with hidden secrets. isKept means that the request still has it.
+// earlierLine is a line of an earlier text, with its secrets hidden. isKept means that the current text has the same line.
 type earlierLine struct {
 	text   []byte
 	isKept bool

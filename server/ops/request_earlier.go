@@ -44,7 +44,7 @@ func hasEarlier(items []storedItem, updates uint32) bool {
 	})
 }
 
-// earlierAt returns the text that a change had after this number of updates, nil if it still has it. Check hasEarlier first.
+// earlierAt returns the text of a change after this number of updates, or nil if that is its current text. Check hasEarlier first.
 func (it *storedItem) earlierAt(updates uint32) *earlierText {
 	if at := slices.IndexFunc(it.Earlier, func(e earlierText) bool { return e.Updates >= updates }); at >= 0 {
 		return &it.Earlier[at]
