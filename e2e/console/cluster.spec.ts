@@ -149,8 +149,8 @@ test("a chart opens large, zooms, and names its callers", async ({ page }) => {
 });
 
 test("the cluster page tells what the node is and what one node can't tolerate", async ({ page }) => {
+  const status = await server.api<Status>("GET", "/status"); // before the page, because background writes raise the index
   await page.goto("/console/cluster");
-  const status = await server.api<Status>("GET", "/status");
   const card = page.locator("#nodes .node");
   await expect(card).toContainText(status.node.name);
   await expect(card).toContainText(status.version);
